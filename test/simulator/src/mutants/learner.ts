@@ -83,7 +83,7 @@ export const learnerMutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot-not-restored',
-    file: 'packages/core/src/consensus/multi-paxos/learner/learner-core.ts',
+    file: 'packages/core/src/consensus/multi-paxos/learner/learner-components.ts',
     find: 'checkpoint && this.#restore(',
     replace: 'undefined && this.#restore(',
     breaks: 'a learner restores its snapshot after a restart, since its slots may be truncated everywhere',

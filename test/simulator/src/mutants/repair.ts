@@ -23,7 +23,7 @@ export const repairMutants: readonly Mutant[] = [
   {
     name: 'copy-not-compared',
     file: `${LOG}/learner/divergence/state-auditor.ts`,
-    find: 'if (this.learner.replica.digestLog.canCompareCopies)',
+    find: 'if (this.healthContext.replica.digestLog.canCompareCopies)',
     replace: 'if (false)',
     breaks: 'the states are compared after each installation of a snapshot',
   },

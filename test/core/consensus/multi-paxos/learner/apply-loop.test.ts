@@ -9,7 +9,7 @@ import { skippedCommandsEntry } from '../../../../../packages/core/src/replicati
 import { addressOf, kindsOf, membershipViewOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
 import { RoleBench } from '../../role-bench.js';
-import { batchOf, LOG_START, NOOP, replicaOf } from './log-fixtures.js';
+import { batchOf, LOG_START, NOOP, permissionsOf, replicaOf } from './log-fixtures.js';
 
 /** Returns an apply loop that has executed `LOG_START`. Each command takes `commandMs`, and the command "bad" throws. */
 const executionOf = (commandMs = 0) => {
@@ -24,7 +24,8 @@ const executionOf = (commandMs = 0) => {
   const guard = { awaitsMark: false, isBlocking: false, mayExecuteNextBatch: () => true, onBatchReturned: vi.fn(), replay };
   const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), recoversFrom: () => false };
   const healthContext = new HealthContext(t.context, t.effects, membershipViewOf(), DEFAULTS.retry, replica, () => false);
-  const execution = new ApplyLoop(healthContext, DEFAULTS, snapshots, replay, guard as never, host);
+  const permissions = permissionsOf(replica, { stopped: () => host.isFrozen(), awaitingCrashRecord: () => guard.isBlocking });
+  const execution = new ApplyLoop(healthContext, DEFAULTS, snapshots, replay, guard as never, permissions, host);
   const proceed = vi.fn(() => execution.proceed());
   const resumeExecution = (): void => {
     execution.resume();

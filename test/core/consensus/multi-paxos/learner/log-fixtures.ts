@@ -1,5 +1,10 @@
 import { msgpack, type StateMachine } from '@synod/core';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import {
+  PERMISSIONS,
+  ReplicaPermissions,
+  type RoleCondition,
+} from '../../../../../packages/core/src/replication/health/replica-permissions.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
@@ -25,3 +30,12 @@ export const batchOf = (command: string, seq = 1, fields: Partial<Entry> = {}): 
   payload: encodeCommands([msgpack().encode(command)]),
   ...fields,
 });
+
+/** Returns the permissions of a replica, for whose role only the given conditions can hold. */
+export const permissionsOf = (
+  replica: ConstructorParameters<typeof ReplicaPermissions>[0],
+  conditions: Partial<Record<RoleCondition, () => boolean>> = {},
+): ReplicaPermissions => {
+  const none = Object.fromEntries(Object.keys(PERMISSIONS).map((condition) => [condition, () => false]));
+  return new ReplicaPermissions(replica, { ...(none as Record<RoleCondition, () => boolean>), ...conditions });
+};

@@ -4,9 +4,42 @@ import type { Entry } from '../../../replication/log/entry.js';
 import { Kind } from '../messages/kinds.js';
 import type { CatchUpResponse, Chosen, Decided, MembershipUpdate, NewLeaderCommitIndex } from '../messages.js';
 import { ReplicaProbes } from '../shared/replica-probes.js';
-import { PROGRESS_REPORT_INTERVAL_MS } from '../shared/report-intervals.js';
-import { ExecutionBatcher } from './execution-batcher.js';
-import type { LearnerCore } from './learner-core.js';
+import type { ApplyLoop } from './apply-loop.js';
+import type { CatchUpClient } from './catch-up/catch-up-client.js';
+import type { ExecutionBatcher } from './execution-batcher.js';
+import type { CrashGuard } from './health/crash-guard.js';
+import type { HealthContext } from './health/health-context.js';
+import type { ReplicaRepair } from './health/replica-repair.js';
+import type { LearnerHooks } from './learner-hooks.js';
+import type { PostExecutionChecks } from './post-execution-checks.js';
+import type { ProgressReporter } from './progress-reporter.js';
+import type { ReplicaRetentionPolicy } from './replica-retention-policy.js';
+import type { SnapshotWriter } from './snapshots/snapshot-writer.js';
+
+interface EntryReceiverParts {
+  readonly retention: Pick<ReplicaRetentionPolicy, 'acceptsEntries' | 'adoptMembership' | 'decidedLocally'>;
+  readonly guard: Pick<CrashGuard, 'caughtUp'>;
+  readonly catchUp: Pick<
+    CatchUpClient,
+    | 'beforeExecution'
+    | 'behind'
+    | 'continueFrom'
+    | 'learnCommit'
+    | 'onBufferFull'
+    | 'onLeaderEntries'
+    | 'onResponse'
+    | 'onTimer'
+    | 'preferSource'
+    | 'requestSoon'
+  >;
+  readonly reports: Pick<ProgressReporter, 'broadcastProgress' | 'resumeAcceptor'>;
+  readonly snapshots: Pick<SnapshotWriter, 'next' | 'recordGap'>;
+  readonly applyLoop: Pick<ApplyLoop, 'awaitsMark' | 'missing' | 'replyBelow' | 'take'>;
+  readonly repair: Pick<ReplicaRepair, 'peerReached'>;
+  readonly batcher: Pick<ExecutionBatcher, 'defers' | 'defersChecks' | 'flush'>;
+  readonly checks: Pick<PostExecutionChecks, 'publishExecuted'>;
+  readonly hooks: Pick<LearnerHooks, 'proceed'>;
+}
 
 /**
  * Receives chosen entries, and has the `ApplyLoop` execute them in slot order. The entries come from a leader, the
@@ -17,28 +50,26 @@ import type { LearnerCore } from './learner-core.js';
  * message in its mailbox to a component.
  */
 export class EntryReceiver {
-  readonly batcher: ExecutionBatcher;
-
-  constructor(private readonly components: LearnerCore) {
-    this.batcher = new ExecutionBatcher(components.context, components.effects, components.membershipView, components.replica, {
-      execute: (first, entries) => this.#receiveChosen(first, entries, first + entries.length),
-      check: () => components.hooks.proceed(),
-    });
-    const { context, replica } = components;
+  constructor(
+    private readonly healthContext: HealthContext,
+    private readonly parts: EntryReceiverParts,
+  ) {
+    const { context, replica } = healthContext;
     // A leader without a replica does not know that results wait for this one.
-    const votesUnprompted = (): boolean => replica.chain.isConfirming && components.membershipView.namesLearner;
+    const votesUnprompted = (): boolean => replica.chain.isConfirming && healthContext.membershipView.namesLearner;
     const isAwaited = (): boolean => replica.changes.hasWaitingReader || replica.awaitedOn !== 'no node' || votesUnprompted();
     const probes = context.shared?.(ReplicaProbes);
     probes?.isAwaited.set(context.self, isAwaited);
     probes?.nextSlot.set(context.self, () => replica.next);
-    probes?.keepsSession.set(context.self, (session) => components.catchUp.behind === 0 && replica.keepsSession(session));
+    probes?.keepsSession.set(context.self, (session) => parts.catchUp.behind === 0 && replica.keepsSession(session));
   }
 
   /** Handles chosen entries from the leader. */
   onDecided({ first, entries, answer }: Decided, leader?: Address): void {
-    const { context, effects, replica, retention, applyLoop, catchUp } = this.components;
+    const { context, effects, replica } = this.healthContext;
+    const { retention, applyLoop, catchUp } = this.parts;
     const end = first + entries.length;
-    this.batcher.flush();
+    this.parts.batcher.flush();
     const isLocal = leader?.node === context.self.node;
     if (isLocal) retention.decidedLocally(end);
     if (answer) applyLoop.replyBelow(end);
@@ -50,20 +81,22 @@ export class EntryReceiver {
 
   /** Handles chosen entries from the local acceptor. */
   onChosen({ first, entries, commit }: Chosen): void {
-    const { replica, catchUp, applyLoop } = this.components;
+    const { replica } = this.healthContext;
+    const { catchUp, applyLoop } = this.parts;
     const end = first + entries.length;
     catchUp.onLeaderEntries(commit);
     // On the leader's node, the entries have been executed already, and are only compared.
     if (Math.max(end, commit) <= replica.next && catchUp.behind === 0) return void applyLoop.take(first, entries);
-    if (end === commit && this.batcher.defers(first, entries)) return;
-    this.batcher.flush();
+    if (end === commit && this.parts.batcher.defers(first, entries)) return;
+    this.parts.batcher.flush();
     this.#receiveChosen(first, entries, commit, replica.chain.isConfirming);
   }
 
   /** Handles chosen entries from another learner or an acceptor, which this learner has requested. */
   onCatchUpResponse({ first, entries, commit }: CatchUpResponse, peer: Address): void {
-    const { context, replica, applyLoop, catchUp, repair, guard, snapshots, reports } = this.components;
-    this.batcher.flush();
+    const { context, replica } = this.healthContext;
+    const { applyLoop, catchUp, repair, guard, snapshots, reports } = this.parts;
+    this.parts.batcher.flush();
     const before = replica.next;
     const { missing } = applyLoop;
     catchUp.onResponse(first, entries);
@@ -76,7 +109,7 @@ export class EntryReceiver {
     // execution.
     const hasExecuted = replica.next !== before;
     const isNew = hasExecuted || applyLoop.missing > missing;
-    if (isNew && this.components.hasAcceptor && peer.node !== context.self.node) snapshots.recordGap();
+    if (isNew && this.healthContext.hasAcceptor && peer.node !== context.self.node) snapshots.recordGap();
     if (hasExecuted) reports.resumeAcceptor();
     if (catchUp.behind === 0) return;
     // A busy replica fetches until its buffer is full. It then keeps this source, because another peer might offer only a snapshot.
@@ -87,15 +120,15 @@ export class EntryReceiver {
 
   /** Fetches the slots below a commit index. No built-in role sends this message, but a released plug-in may. */
   onNewLeaderCommitIndex({ commit }: NewLeaderCommitIndex): void {
-    const { catchUp } = this.components;
-    this.batcher.flush();
+    const { catchUp } = this.parts;
+    this.parts.batcher.flush();
     catchUp.learnCommit(commit);
     catchUp.requestSoon();
   }
 
   onCatchUpTimer(): void {
-    this.batcher.flush();
-    this.components.catchUp.onTimer();
+    this.parts.batcher.flush();
+    this.parts.catchUp.onTimer();
   }
 
   /**
@@ -103,46 +136,21 @@ export class EntryReceiver {
    * which nodes it fetches from and reports to.
    */
   onMembershipUpdate({ membership }: MembershipUpdate, { node }: Address): void {
-    const { context, retention, reports, snapshots } = this.components;
+    const { context } = this.healthContext;
+    const { retention, reports, snapshots } = this.parts;
     const isFromLeader = node !== context.self.node;
     retention.adoptMembership(membership, isFromLeader);
     if (isFromLeader) reports.broadcastProgress(snapshots.next);
   }
 
-  /** Executes buffered entries, publishes their effects, and checks for lag, version switches and due snapshots. */
-  onContinueExecution(): void {
-    const { effects, membershipView, applyLoop, catchUp, initialState, switchSnapshots, catchUpServer, reports, checkpoints } =
-      this.components;
-    applyLoop.proceed();
-    catchUp.executed();
-    initialState.executed();
-    switchSnapshots.executed();
-    this.#publishExecuted();
-    catchUpServer.throttleLeaders(membershipView);
-    if (reports.isOverdue) effects.startTimer('report', PROGRESS_REPORT_INTERVAL_MS, { kind: Kind.progressReportTimer });
-    checkpoints.writeIfDue();
-  }
-
-  onResumeExecution(): void {
-    this.components.applyLoop.resume();
-    this.components.hooks.proceed();
-  }
-
-  /** Records the executed slots for a restart, and handles the queries and reports that were waiting for them. */
-  #publishExecuted(): void {
-    const { applyLoop, replay, guard, queries, reports } = this.components;
-    replay.flush();
-    guard.flush();
-    this.components.hooks.afterExecution();
-    queries.answerQueued();
-    reports.reportChanges();
-    applyLoop.execution.report();
+  /** Executes the entries that the batcher has deferred. */
+  executeDeferred(first: number, entries: readonly Entry[]): void {
+    this.#receiveChosen(first, entries, first + entries.length);
   }
 
   #receiveChosen(first: number, entries: readonly Entry[], commit: number, isAwaited = false): void {
     // The acceptor delivers each entry only once, and after a restart faster than the learner executes. Request any that did not fit.
-    if (!this.#receive(first, entries, commit, isAwaited))
-      this.components.catchUp.preferSource(this.components.context.address('acceptor'));
+    if (!this.#receive(first, entries, commit, isAwaited)) this.parts.catchUp.preferSource(this.healthContext.context.address('acceptor'));
   }
 
   /**
@@ -150,13 +158,13 @@ export class EntryReceiver {
    * must be fetched again. `isAwaited` is true if callers wait for this learner's results or checksum.
    */
   #receive(first: number, entries: readonly Entry[], commit: number, isAwaited = false): boolean {
-    const { retention, catchUp, applyLoop } = this.components;
+    const { retention, catchUp, applyLoop } = this.parts;
     if (!retention.acceptsEntries()) return true;
     catchUp.beforeExecution(commit);
     const hasAll = applyLoop.take(first, entries);
-    if (isAwaited && catchUp.behind === 0 && this.batcher.defersChecks(entries)) this.#publishExecuted();
+    if (isAwaited && catchUp.behind === 0 && this.parts.batcher.defersChecks(entries)) this.parts.checks.publishExecuted();
     else {
-      this.components.hooks.proceed();
+      this.parts.hooks.proceed();
       catchUp.requestSoon();
     }
     return hasAll;

@@ -7,7 +7,7 @@ import type { Reply } from '../messages.js';
  * can intercept them.
  */
 export interface LearnerHooks {
-  /** Executes buffered entries, and runs the checks that follow execution, in [`Learner.onContinueExecution`](./entry-receiver.ts). */
+  /** Executes buffered entries, and runs the checks that follow execution, in [`PostExecutionChecks`](./post-execution-checks.ts). */
   proceed(): void;
   afterSlot(entry: Entry): void;
   /** Called after a run of entries has been executed, before waiting queries are answered. */

@@ -9,23 +9,23 @@ import type { LearnerComponents } from './learner-components.js';
  */
 export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   // Chosen entries and their execution
-  [Kind.decided]: (role, message, from) => role.learner.onDecided(message, from),
-  [Kind.chosen]: (role, message) => role.learner.onChosen(message),
+  [Kind.decided]: (role, message, from) => role.receiver.onDecided(message, from),
+  [Kind.chosen]: (role, message) => role.receiver.onChosen(message),
   [Kind.continueExecution]: (role) => {
-    role.learner.onContinueExecution();
+    role.checks.onContinueExecution();
     role.quarantine.onContinueExecution();
   },
-  [Kind.resumeExecution]: (role) => role.learner.onResumeExecution(),
+  [Kind.resumeExecution]: (role) => role.checks.onResumeExecution(),
   [Kind.deferredExecutionTimer]: (role) => role.batcher.onDeferredExecutionTimer(),
   [Kind.query]: (role, message, from) => role.queryHandler.onQuery(message, from),
   [Kind.querySliceTimer]: (role) => role.queries.onQuerySliceTimer(),
 
   // Catching up
-  [Kind.newLeaderCommitIndex]: (role, message) => role.learner.onNewLeaderCommitIndex(message),
+  [Kind.newLeaderCommitIndex]: (role, message) => role.receiver.onNewLeaderCommitIndex(message),
   [Kind.commitIndexProbeTimer]: (role) => role.commitProbe.onCommitIndexProbeTimer(),
-  [Kind.catchUpTimer]: (role) => role.learner.onCatchUpTimer(),
+  [Kind.catchUpTimer]: (role) => role.receiver.onCatchUpTimer(),
   [Kind.catchUpResponse]: (role, message, from) => {
-    if (!role.commitProbe.onCatchUpResponse(message, from)) role.learner.onCatchUpResponse(message, from);
+    if (!role.commitProbe.onCatchUpResponse(message, from)) role.receiver.onCatchUpResponse(message, from);
   },
   [Kind.snapshotOffer]: (role, message, from) => role.installer.onSnapshotOffer(message, from),
   [Kind.snapshotFragment]: (role, message, from) => role.installer.onSnapshotFragment(message, from),
@@ -34,10 +34,10 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
 
   // Serving peers that catch up
   [Kind.catchUpRequest]: (role, message, from) => {
-    if (!role.commitProbe.onCatchUpRequest(message, from)) role.peerCatchUpRequests.onCatchUpRequest(message, from);
+    if (!role.commitProbe.onCatchUpRequest(message, from)) role.catchUpServer.onCatchUpRequest(message, from);
   },
-  [Kind.snapshotRequest]: (role, message, from) => role.peerCatchUpRequests.onSnapshotRequest(message, from),
-  [Kind.snapshotWindow]: (role, message, from) => role.peerCatchUpRequests.onSnapshotWindow(message, from),
+  [Kind.snapshotRequest]: (role, message, from) => role.catchUpServer.onSnapshotRequest(message, from),
+  [Kind.snapshotWindow]: (role, message, from) => role.catchUpServer.onSnapshotWindow(message, from),
   [Kind.sendNextFragment]: (role) => role.catchUpServer.onSendNextFragment(),
 
   // Writing snapshots
@@ -53,7 +53,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   [Kind.progressReportTimer]: (role) => role.statusReports.onProgressReportTimer(),
   [Kind.progressReportRequest]: (role, message, from) => role.statusReports.onProgressReportRequest(message, from),
   [Kind.learnerStateRequest]: (role, message) => role.statusReports.onLearnerStateRequest(message),
-  [Kind.membershipUpdate]: (role, message, from) => role.learner.onMembershipUpdate(message, from),
+  [Kind.membershipUpdate]: (role, message, from) => role.receiver.onMembershipUpdate(message, from),
   [Kind.versionAnnouncementTimer]: (role) => role.statusReports.onVersionAnnouncementTimer(),
   [Kind.initialStateRetryTimer]: (role) => role.initialState.onInitialStateRetryTimer(),
 

@@ -7,12 +7,14 @@ test.each([
 ])('two offers that are %i ms apart allow deleting the own state to make room: %s', (gapMs, mayDelete) => {
   let now = 5000;
   const makeRoomForCopy = vi.fn(() => false);
-  const admission = new SnapshotAdmission({
+  const healthContext = {
     context: { now: () => now },
-    healthContext: { peers: ['b', 'c'], membershipView: { learners: ['a', 'b', 'c'] } },
+    peers: ['b', 'c'],
+    membershipView: { learners: ['a', 'b', 'c'] },
     replica: { next: 7, lostNext: 0, makeRoomForCopy },
-    catchUp: { sizeAtStart: () => 900, abandonSnapshot: () => {} },
-  } as never);
+  };
+  const catchUp = { sizeAtStart: () => 900, abandonSnapshot: () => {} };
+  const admission = new SnapshotAdmission(healthContext as never, { catchUp } as never);
   const learnerOn = (node: string) => ({ node, group: 'kv', role: 'learner' });
   admission.admitsOffer(40, learnerOn('b'));
   now += gapMs;

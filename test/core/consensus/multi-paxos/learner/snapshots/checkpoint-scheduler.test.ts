@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { CheckpointScheduler } from '../../../../../../packages/core/src/consensus/multi-paxos/learner/snapshots/checkpoint-scheduler.js';
 import type { RoleBench } from '../../../role-bench.js';
 import { feed, largeDonor, outvote, RepairableMachine, startLearner, storedAttempt, transfer, upToDate } from '../learner-bench.js';
-import { replicaOf } from '../log-fixtures.js';
+import { permissionsOf, replicaOf } from '../log-fixtures.js';
 
 /** Returns the gauges of a learner that restarts from the auxiliary records of `t`, without a snapshot. */
 const afterRestart = ({ aside }: RoleBench) => startLearner({ aside, replica: replicaOf(new RepairableMachine()) }).gauges;
@@ -63,11 +63,15 @@ test.each([
   ['is written if it is the final one and has been requested', false, true, 1],
 ])('a due snapshot of a disputed state %s', (_, isInstalled, isFrozen, writes) => {
   const snapshots = { next: 0, onStateInstalled: () => {}, writeIfDue: vi.fn() };
-  const learner = {
-    ...{ replica: { next: 4, health: { isTrusted: true } }, repair: { checkDamage: () => false }, replay: {}, catchUp: { behind: 0 } },
-    ...{ saver: {}, snapshots, finalSnapshot: { isFrozen, startIfDrained: () => {} }, hooks: { isDisputed: () => true } },
-  };
-  const scheduler = new CheckpointScheduler(learner as never);
+  const replica = Object.defineProperty(replicaOf(), 'next', { value: 4 });
+  const permissions = permissionsOf(replica, {
+    disputed: () => true,
+    stopped: () => isFrozen,
+    copyNotDurable: () => scheduler.isInstallUnsaved,
+  });
+  const parts = { permissions, snapshots, repair: { checkDamage: () => false }, catchUp: { behind: 0 } };
+  const finalSnapshot = { isFrozen, startIfDrained: () => {} };
+  const scheduler: CheckpointScheduler = new CheckpointScheduler({ replica } as never, { ...parts, finalSnapshot } as never);
   if (isInstalled) scheduler.installed();
   scheduler.writeIfDue();
   expect(snapshots.writeIfDue).toHaveBeenCalledTimes(writes);

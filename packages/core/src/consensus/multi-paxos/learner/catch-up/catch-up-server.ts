@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { recordsInitialState } from '../../../../replication/format-rules.js';
+import type { ReplicaPermissions } from '../../../../replication/health/replica-permissions.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import { initialPartOf } from '../../../../replication/log/initial-state-assembler.js';
 import type { Replica } from '../../../../replication/replica.js';
@@ -32,6 +33,9 @@ export class CatchUpServer {
     private readonly replica: Replica,
     private readonly tail: LogTail,
     private readonly snapshots: Pick<SnapshotWriter, 'estimate'> & Partial<Pick<SnapshotWriter, 'logMemory'>>,
+    private readonly permissions: Pick<ReplicaPermissions, 'may' | 'holds'>,
+    /** Updates the replica's health with any damage that the state machine has found. */
+    private readonly checkDamage: () => void,
   ) {
     this.#sender = this.#newSender();
   }
@@ -47,13 +51,14 @@ export class CatchUpServer {
   }
 
   /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
-  catchUp({ next }: CatchUpRequest, requester: Address): void {
+  onCatchUpRequest({ next }: CatchUpRequest, requester: Address): void {
+    if (this.permissions.holds('wrong')) return;
     const retained = messageChunkOf(this.tail.from(next, MESSAGE_CHUNK_BYTES));
     const entries = next === 0 && this.#dependsOnInitial(retained[0]) ? [] : retained;
     this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
     if (next >= this.replica.next) return;
-    const { health, stallReason, defect } = this.replica;
-    if (entries.length === 0 && (!health.isTrusted || (stallReason ?? defect) !== undefined)) return;
+    // The requester repeats its request for the first fragment until this replica may vote.
+    if (entries.length === 0 && !this.permissions.may('donate', 'aheadOfOwnVote')) return;
     if (entries.length === 0) return this.effects.send(requester, { kind: Kind.snapshotOffer, next: this.replica.next });
     this.effects.send(requester, { kind: Kind.catchUpResponse, first: next, entries, commit: this.replica.next });
   }
@@ -65,10 +70,13 @@ export class CatchUpServer {
   }
 
   /** Sends the requested snapshot fragment. */
-  send({ transfer, fragment }: Omit<SnapshotRequest, 'kind'>, requester: Address): void {
-    if (this.replica.stallReason !== undefined) return;
+  onSnapshotRequest({ transfer, fragment }: SnapshotRequest, requester: Address): void {
+    this.checkDamage();
+    // The check is needed here too, because a learner under repair requests a snapshot without waiting for an offer.
+    // Spec rule "copy: the donor's state is trusted"
+    if (!this.permissions.may('donate', 'defective')) return;
     // A damaged receiver pauses while a transfer runs, so one that is likely to fail must not begin.
-    if (fragment === 0 && this.replica.defect !== undefined) return this.#refuse(requester, transfer);
+    if (fragment === 0 && !this.permissions.may('donate')) return this.#refuse(requester, transfer);
     const now = this.context.now();
     const cut = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });
     const found = this.#sender.fragment(requester.node, transfer, fragment, now, cut);
@@ -81,7 +89,7 @@ export class CatchUpServer {
     this.effects.send(requester, found);
   }
 
-  updateSendWindow(ahead: SnapshotWindow, requester: Address): void {
+  onSnapshotWindow(ahead: SnapshotWindow, requester: Address): void {
     const now = this.context.now();
     if (!this.#sender.updateSendWindow(requester.node, ahead, now)) return this.#refuse(requester, ahead.transfer);
     const transfer = this.#sender.transferTo(requester.node);

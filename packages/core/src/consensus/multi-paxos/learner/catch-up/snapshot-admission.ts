@@ -4,7 +4,10 @@ import type { ReplicaRestoring } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
 import type { SnapshotFragment } from '../../messages.js';
 import { isMajority } from '../../shared/learner-majority.js';
-import type { LearnerCore } from '../learner-core.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { ProgressReporter } from '../progress-reporter.js';
+import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
+import type { CatchUpClient } from './catch-up-client.js';
 
 /** The pause after an attempt that has failed. It doubles with each one. */
 const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [1000, 300_000];
@@ -13,6 +16,12 @@ const OFFER_TTL_MS = 10_000;
 /** Max number of snapshots that a paused replica requests while its donors are behind it. */
 const MAX_STALE_SNAPSHOTS = 3;
 const PAUSE_POLL_MS = 100;
+
+interface SnapshotAdmissionParts {
+  readonly catchUp: Pick<CatchUpClient, 'abandonSnapshot' | 'fetchSnapshotFrom' | 'isFetching' | 'onFragment' | 'sizeAtStart'>;
+  readonly reports: Pick<ProgressReporter, 'repaired' | 'repairing'>;
+  readonly snapshots: Pick<SnapshotWriter, 'next'>;
+}
 
 /**
  * Decides when a state on disk receives a copy. A copy needs room beside the old state. A state with a damaged record needs a copy although
@@ -29,23 +38,27 @@ export class SnapshotAdmission {
   /** Present while the replica is paused. `donors` are the peers that it asks before it resumes. */
   #pause: { readonly donors: string[]; staleSnapshots: number } | undefined;
 
-  constructor(private readonly learner: LearnerCore) {}
+  constructor(
+    private readonly healthContext: HealthContext,
+    private readonly parts: SnapshotAdmissionParts,
+  ) {}
 
   /** A replica that starts with damage first asks each peer, because the read that has stopped it is likely to be repeated. */
   start(): void {
-    const { peers } = this.learner.healthContext;
+    const { peers } = this.healthContext;
     if (!this.#needsCopy || peers.length === 0) return;
     this.#beginPause().donors.push(...peers);
     this.poll();
   }
 
   get holdsQueries(): boolean {
-    return this.#pause !== undefined || this.learner.replica.defect === 'discarded';
+    return this.#pause !== undefined || this.healthContext.replica.defect === 'discarded';
   }
 
   /** Records an offer. Returns false if there is no room for it, or if it is older than a state that this node has lost. */
   admitsOffer(next: number, { node }: Address): boolean {
-    const { context, replica, catchUp } = this.learner;
+    const { context, replica } = this.healthContext;
+    const { catchUp } = this.parts;
     if (next < replica.lostNext) return false;
     this.#offers.set(node, { next, at: context.now() });
     if (this.#refusedBytes === undefined) return true;
@@ -54,7 +67,8 @@ export class SnapshotAdmission {
 
   /** Passes a fragment to the transfer, or abandons that. Returns the restored state after the last fragment. */
   receive(fragment: SnapshotFragment, peer: Address): ReplicaRestoring | undefined {
-    const { context, catchUp } = this.learner;
+    const { context } = this.healthContext;
+    const { catchUp } = this.parts;
     const bytes = catchUp.sizeAtStart(fragment, peer);
     if (bytes !== undefined && !(this.#makeRoom(bytes) && this.#pauseFor(fragment, peer))) return void catchUp.abandonSnapshot();
     try {
@@ -77,14 +91,16 @@ export class SnapshotAdmission {
   /** Returns true while no entry may be executed. */
   holdsExecution(): boolean {
     if (this.#pause === undefined) return false;
-    if (this.#pause.donors.length === 0 && !this.learner.catchUp.isFetching) this.#resume();
-    else this.learner.effects.startTimer('busy', PAUSE_POLL_MS, { kind: Kind.continueExecution });
+    if (this.#pause.donors.length === 0 && !this.parts.catchUp.isFetching) this.#resume();
+    else this.healthContext.effects.startTimer('busy', PAUSE_POLL_MS, { kind: Kind.continueExecution });
     return this.#pause !== undefined;
   }
 
   /** Asks the peers in turn for a copy, while the state has a defect. Called periodically. */
   poll(): void {
-    const { context, healthContext, replica, catchUp } = this.learner;
+    const { healthContext } = this;
+    const { context, replica } = healthContext;
+    const { catchUp } = this.parts;
     if (this.#pause !== undefined) this.#pollSoon();
     if (catchUp.isFetching) return;
     const queued = this.#needsCopy ? this.#pause?.donors.shift() : undefined;
@@ -99,12 +115,13 @@ export class SnapshotAdmission {
   }
 
   get #needsCopy(): boolean {
-    const { defect, health } = this.learner.replica;
+    const { defect, health } = this.healthContext.replica;
     return defect !== undefined && health.isServing;
   }
 
   #makeRoom(bytes: number): boolean {
-    const { context, healthContext, replica } = this.learner;
+    const { healthContext } = this;
+    const { context, replica } = healthContext;
     const offers = healthContext.peers.flatMap((node) => this.#offers.get(node) ?? []);
     const ahead = offers.filter(({ next, at }) => next > replica.next && context.now() - at < OFFER_TTL_MS);
     const hasRoom = replica.makeRoomForCopy(bytes, isMajority(ahead.length, healthContext.membershipView));
@@ -117,24 +134,26 @@ export class SnapshotAdmission {
   #pauseFor({ next }: SnapshotFragment, { node }: Address): boolean {
     if (!this.#needsCopy) return true;
     const pause = this.#pause ?? this.#beginPause();
-    if (next >= this.learner.replica.next) return true;
+    if (next >= this.healthContext.replica.next) return true;
     if (++pause.staleSnapshots < MAX_STALE_SNAPSHOTS) pause.donors.push(node);
     return false;
   }
 
   #beginPause() {
     // A leader on this node then lets another replica answer.
-    this.learner.reports.repairing();
+    this.parts.reports.repairing();
     this.#pollSoon();
     return (this.#pause = { donors: [] as string[], staleSnapshots: 0 });
   }
 
   #pollSoon(): void {
-    this.learner.effects.startTimer('copy', this.learner.healthContext.retryMs, { kind: Kind.progressReportTimer });
+    this.healthContext.effects.startTimer('copy', this.healthContext.retryMs, { kind: Kind.progressReportTimer });
   }
 
   #resume(): void {
-    const { healthContext, replica, reports, snapshots } = this.learner;
+    const { healthContext } = this;
+    const { replica } = healthContext;
+    const { reports, snapshots } = this.parts;
     if (this.#pause === undefined) return;
     this.#pause = undefined;
     if (!replica.health.needsSnapshot) reports.repaired(snapshots.next);
@@ -142,7 +161,7 @@ export class SnapshotAdmission {
   }
 
   #backOff(): void {
-    this.#notBefore = this.learner.context.now() + this.#backoffMs;
+    this.#notBefore = this.healthContext.context.now() + this.#backoffMs;
     this.#backoffMs = Math.min(MAX_BACKOFF_MS, 2 * this.#backoffMs);
   }
 }

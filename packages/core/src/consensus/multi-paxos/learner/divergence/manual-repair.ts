@@ -3,7 +3,14 @@ import { type BuiltInEvent, emitEvent } from '../../../../status/events.js';
 import type { RepairOthers } from '../../../../wiring/repair-others.js';
 import { Kind } from '../../messages/kinds.js';
 import type { CopyRequest, CopyResponse } from '../../messages.js';
-import type { LearnerCore } from '../learner-core.js';
+import type { CatchUpClient } from '../catch-up/catch-up-client.js';
+import type { WriteConfirmer } from '../confirmation/write-confirmer.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { HealthRecord } from '../health/health-record.js';
+import type { ReplicaRepair } from '../health/replica-repair.js';
+import type { StateSaver } from '../health/state-saver.js';
+import type { ReplicaRecovery } from '../replica-recovery.js';
+import type { DivergenceHandler } from './divergence-handler.js';
 import type { StateAuditor } from './state-auditor.js';
 
 /** Time in ms without progress on any replica after which the command ends. */
@@ -36,6 +43,17 @@ interface Command {
   progressedAt: number;
 }
 
+interface ManualRepairParts {
+  readonly catchUp: Pick<CatchUpClient, 'abandonSnapshot' | 'commit' | 'fetchedFragments'>;
+  readonly saver: Pick<StateSaver, 'isWaitingToRetry' | 'prepare' | 'progress' | 'reset' | 'retryNow'>;
+  readonly repair: Pick<ReplicaRepair, 'abandon' | 'noteProgress'>;
+  readonly divergence: Pick<DivergenceHandler, 'allies'>;
+  readonly confirmer: Pick<WriteConfirmer, 'onChosen'>;
+  readonly record: Pick<HealthRecord, 'isWriting'>;
+  readonly replicaRecovery: Pick<ReplicaRecovery, 'resumeServing'>;
+  readonly auditor: Pick<StateAuditor, 'cancel' | 'compareAgain'>;
+}
+
 /** The operator's command that makes the other replicas copy one replica's state, on that replica and on the others. (`RULES.md` §13) */
 export class ManualRepair {
   #command: Command | undefined;
@@ -47,8 +65,8 @@ export class ManualRepair {
   #requestedAt = 0;
 
   constructor(
-    private readonly learner: LearnerCore,
-    private readonly auditor: StateAuditor,
+    private readonly healthContext: HealthContext,
+    private readonly parts: ManualRepairParts,
   ) {}
 
   /** True while the others are asked to copy this replica's state, which therefore cannot be outvoted. */
@@ -63,13 +81,14 @@ export class ManualRepair {
 
   /** True while another replica's command asks this one to copy its state. */
   get #isCopyRequested(): boolean {
-    const { context, retryMs } = this.learner.healthContext;
+    const { context, retryMs } = this.healthContext;
     return this.#request?.isCopied === false && context.now() < this.#requestedAt + REQUEST_TIMEOUT_MS + retryMs;
   }
 
   onRepairOthers({ discardUnsaved }: RepairOthers): void {
     if (this.isChosen) return;
-    const { healthContext, catchUp, saver, divergence, replicaRecovery } = this.learner;
+    const { healthContext } = this;
+    const { catchUp, saver, divergence, replicaRecovery } = this.parts;
     const { context, replica } = healthContext;
     const refusal = this.#refusal;
     if (refusal !== undefined) return this.#end('refused', refusal);
@@ -87,7 +106,7 @@ export class ManualRepair {
     context.logger.warn(
       `the operator has chosen the state of this node, and ${[...responses.keys()].join(', ') || 'no node'} must copy it`,
     );
-    this.auditor.cancel();
+    this.parts.auditor.cancel();
     if (!replica.health.isServing) {
       catchUp.abandonSnapshot();
       saver.reset();
@@ -98,7 +117,7 @@ export class ManualRepair {
   }
 
   get #refusal(): string | undefined {
-    const { replica, membershipView, self } = this.learner.healthContext;
+    const { replica, membershipView, self } = this.healthContext;
     const { status, record, source } = replica.health.current;
     if (!membershipView.learners.includes(self) || replica.next === 0) return `${self} has no state of this group. Choose another node`;
     if (status.state === 'serving' || status.cause === 'tied' || (status.state === 'checking' && status.cause === 'outvoted'))
@@ -112,11 +131,11 @@ export class ManualRepair {
   onCopyRequestTimer(): void {
     const command = this.#command;
     if (command === undefined) return;
-    const { healthContext } = this.learner;
+    const { healthContext } = this;
     const { context, effects, replica, retryMs } = healthContext;
     const isBehind = replica.next < command.commit;
     if (isBehind && replica.next > command.next) [command.next, command.progressedAt] = [replica.next, context.now()];
-    if (!isBehind && !command.hasBegun) this.learner.confirmer.onChosen();
+    if (!isBehind && !command.hasBegun) this.parts.confirmer.onChosen();
     command.hasBegun ||= !isBehind;
     const waiting = [...command.responses].flatMap(([node, response]) => (isFinal(response) ? [] : [node]));
     if (waiting.length === 0 || context.now() - command.progressedAt >= TIMEOUT_MS) return this.#finish(command, isBehind);
@@ -129,12 +148,12 @@ export class ManualRepair {
     const command = this.#command;
     const last = command?.responses.get(node);
     if (command?.id !== response.id || !command.responses.has(node) || isFinal(last)) return;
-    if (response.progress !== last?.progress) command.progressedAt = this.learner.healthContext.context.now();
+    if (response.progress !== last?.progress) command.progressedAt = this.healthContext.context.now();
     command.responses.set(node, response);
   }
 
   #finish({ responses }: Command, isBehind: boolean): void {
-    const { self } = this.learner.healthContext;
+    const { self } = this.healthContext;
     if (isBehind)
       return this.#end('refused', `${self} cannot catch up with the log, so the others cannot copy its state. ${RESTORE_ADVICE}`);
     const obstacles = [...responses].flatMap(([node, response]) =>
@@ -145,16 +164,17 @@ export class ManualRepair {
   }
 
   #end(outcome: BuiltInEvent<'repair ended'>['outcome'], reason?: string): void {
-    const { healthContext } = this.learner;
+    const { healthContext } = this;
     const copied = [...(this.#command?.responses ?? [])].flatMap(([node, response]) => (response?.stage === 'copied' ? [node] : []));
     const hasRun = this.isChosen;
     this.#command = undefined;
     emitEvent(healthContext.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
-    if (hasRun) this.auditor.compareAgain();
+    if (hasRun) this.parts.auditor.compareAgain();
   }
 
   onCopyRequest({ id, time, discardUnsaved = false }: CopyRequest, { node: donor }: Address): void {
-    const { healthContext, catchUp, saver, repair, record } = this.learner;
+    const { healthContext } = this;
+    const { catchUp, saver, repair, record } = this.parts;
     const { health } = healthContext.replica;
     if (!healthContext.peers.includes(donor) || healthContext.replica.time > time + REQUEST_TTL_MS) return;
     const respond = (stage: CopyResponse['stage']): void =>
@@ -171,7 +191,7 @@ export class ManualRepair {
     if (!this.#isCopyingFrom(donor)) {
       health.report({ kind: 'overruled', donor });
       if (!this.#isCopyingFrom(donor)) return respond('busy');
-      this.auditor.cancel();
+      this.parts.auditor.cancel();
       catchUp.abandonSnapshot();
     }
     repair.noteProgress();
@@ -181,20 +201,20 @@ export class ManualRepair {
   /** Call when the snapshot of `donor` has replaced the state, before the replica serves again. */
   afterInstall(donor: string): void {
     // Another replica than the chosen one may have joined the command's round with a state that differs.
-    if (this.#request?.donor === donor && this.learner.replica.health.needsSnapshot) this.#request.isCopied = true;
-    if (this.isChosen)
-      this.#end('incomplete', `${this.learner.healthContext.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
+    if (this.#request?.donor === donor && this.healthContext.replica.health.needsSnapshot) this.#request.isCopied = true;
+    if (this.isChosen) this.#end('incomplete', `${this.healthContext.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
   }
 
   /** Call when a fetched snapshot may not replace the state. Each transfer counts as progress, so no timeout would end their repetition. */
   onSnapshotRefused(): void {
-    const { replica, repair } = this.learner;
+    const { replica } = this.healthContext;
+    const { repair } = this.parts;
     if (this.#request === undefined || replica.health.current.status.cause !== 'tied') return;
     if (++this.#request.refusals === MAX_REFUSED_SNAPSHOTS) repair.abandon();
   }
 
   #isCopyingFrom(donor: string): boolean {
-    return this.learner.healthContext.replica.health.current.source?.donors.join() === donor;
+    return this.healthContext.replica.health.current.source?.donors.join() === donor;
   }
 }
 

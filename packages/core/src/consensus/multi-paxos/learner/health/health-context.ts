@@ -32,6 +32,11 @@ export class HealthContext {
     return this.membershipView.learners.filter((node) => node !== this.self);
   }
 
+  /** True if this node's acceptor is a cluster member, and so delivers chosen entries to this learner. */
+  get hasAcceptor(): boolean {
+    return this.membershipView.acceptors.includes(this.self);
+  }
+
   sendToLearners(message: MultiPaxosMessage, nodes = this.peers): void {
     for (const node of nodes) this.effects.send(this.context.address('learner', node), message);
   }

@@ -1,43 +1,79 @@
 import type { Address } from '../../../../actor/address.js';
+import type { ReplicaPermissions } from '../../../../replication/health/replica-permissions.js';
 import type { ReconfigurationSnapshotRequest, VotedEndAtShutdown } from '../../messages.js';
-import type { LearnerCore } from '../learner-core.js';
+import type { CatchUpClient } from '../catch-up/catch-up-client.js';
+import type { ChangeLogSaver } from '../change-feed/change-log-saver.js';
+import type { WriteConfirmer } from '../confirmation/write-confirmer.js';
+import type { ExecutionBatcher } from '../execution-batcher.js';
+import type { CrashGuard } from '../health/crash-guard.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { HealthRecord } from '../health/health-record.js';
+import type { HealthSupervisor } from '../health/health-supervisor.js';
+import type { ReplicaRepair } from '../health/replica-repair.js';
+import type { ProgressReporter } from '../progress-reporter.js';
+import type { ReplayCheck } from '../replay/replay-check.js';
+import type { ReplicaRetentionPolicy } from '../replica-retention-policy.js';
+import type { ShutdownSnapshot } from './shutdown-snapshot.js';
+import type { SnapshotWriter } from './snapshot-writer.js';
 
-/** Decides when a learner may write a snapshot of its replica, and releases the records that a durable snapshot makes unnecessary. */
+interface CheckpointSchedulerParts {
+  readonly retention: Pick<ReplicaRetentionPolicy, 'assumeMember'>;
+  readonly replay: Pick<ReplayCheck, 'compact' | 'end' | 'onDivergedDigestsDiscarded' | 'sync'>;
+  readonly guard: Pick<CrashGuard, 'onOrderlyStop'>;
+  readonly catchUp: Pick<CatchUpClient, 'behind' | 'commit' | 'fetcher' | 'onStateSaved'>;
+  readonly reports: Pick<ProgressReporter, 'broadcastProgress' | 'replyToFormerLeader' | 'reportSnapshot'>;
+  readonly snapshots: Pick<
+    SnapshotWriter,
+    'hasSavedInstalled' | 'isDiskSpaceLow' | 'next' | 'onDurable' | 'onStateInstalled' | 'request' | 'writeIfDue'
+  >;
+  readonly finalSnapshot: Pick<ShutdownSnapshot, 'begin' | 'checkProgress' | 'isFrozen' | 'onVotedEnd' | 'startIfDrained'>;
+  readonly changeLogSaver: Pick<ChangeLogSaver, 'hasRecords' | 'takeRecords'>;
+  readonly repair: Pick<ReplicaRepair, 'checkDamage'>;
+  readonly supervisor: Pick<HealthSupervisor, 'recordRepair' | 'stopIfFailed'>;
+  readonly confirmer: Pick<WriteConfirmer, 'onStateSaved' | 'rewriteIdleRecord'>;
+  readonly record: Pick<HealthRecord, 'write'>;
+  readonly batcher: Pick<ExecutionBatcher, 'flush' | 'markAwaited'>;
+  readonly permissions: Pick<ReplicaPermissions, 'holds' | 'may'>;
+  /** The auxiliary storage records that must be kept when `clearAside` deletes the rest. */
+  readonly retained: Iterable<Uint8Array>;
+}
+
+/** Starts a learner's snapshots when its permissions allow, and releases the records that a durable snapshot makes unnecessary. */
 export class CheckpointScheduler {
   /** The first slot not covered by the last snapshot installed from another node. */
   #installedEnd = 0;
 
-  constructor(private readonly learner: LearnerCore) {}
+  constructor(
+    private readonly healthContext: HealthContext,
+    private readonly parts: CheckpointSchedulerParts,
+  ) {}
 
   /** True while a state that was installed from another node is not in a durable snapshot. */
   get isInstallUnsaved(): boolean {
-    return this.learner.snapshots.next < this.#installedEnd;
+    return this.parts.snapshots.next < this.#installedEnd;
   }
 
   installed(): void {
-    this.#installedEnd = this.learner.replica.next;
-    this.learner.snapshots.onStateInstalled();
+    this.#installedEnd = this.healthContext.replica.next;
+    this.parts.snapshots.onStateInstalled();
   }
 
   writeIfDue(): void {
-    const { replica, repair, replay, saver, snapshots, finalSnapshot, catchUp } = this.learner;
+    const { replica } = this.healthContext;
+    const { repair, permissions, snapshots, finalSnapshot, catchUp } = this.parts;
     // Check for damage first: a query may have found the state corrupted, and a snapshot of a corrupted state would fail.
     repair.checkDamage();
-    // The checkpoint of a lost state may be the last copy of its slots, and becomes usable again if the operator puts the file back.
-    if (replica.next < replica.lostNext) return finalSnapshot.startIfDrained(false, false);
-    const { isTrusted } = replica.health;
-    const isDisputed = this.learner.hooks.isDisputed() && !this.isInstallUnsaved && !finalSnapshot.isFrozen;
-    finalSnapshot.startIfDrained(isTrusted, isDisputed);
-    if (finalSnapshot.isFrozen && isTrusted && snapshots.next === replica.next) this.#saveChangeLog();
-    const keepsOutvoted = saver.isBlocked && saver.isOnlyInMemory;
-    if (keepsOutvoted) snapshots.request(replica.next);
-    if (((!isTrusted || isDisputed) && !keepsOutvoted) || replay.isDiscarding) return;
-    if (!replay.isVerifying || finalSnapshot.isFrozen) snapshots.writeIfDue(catchUp.behind > 0);
+    const isUsable = replica.health.isTrusted && !permissions.holds('lostState');
+    finalSnapshot.startIfDrained(isUsable, permissions.holds('disputed') && !this.isInstallUnsaved);
+    if (finalSnapshot.isFrozen && isUsable && snapshots.next === replica.next) this.#saveChangeLog();
+    if (permissions.holds('unsavable')) snapshots.request(replica.next);
+    if (permissions.may('snapshot')) snapshots.writeIfDue(catchUp.behind > 0);
   }
 
   /** Keeps the commands that the final snapshot covers available to change feeds. */
   #saveChangeLog(): void {
-    const { effects, replica, changeLogSaver, snapshots, catchUp, record, retained } = this.learner;
+    const { effects, replica } = this.healthContext;
+    const { changeLogSaver, snapshots, catchUp, record, retained } = this.parts;
     const records = snapshots.isDiskSpaceLow ? [] : changeLogSaver.takeRecords(replica.next);
     if (records.length > 0 && changeLogSaver.hasRecords && !catchUp.fetcher.hasFragmentsOnDisk) effects.clearAside(retained);
     for (const each of records) record.write(each);
@@ -45,7 +81,7 @@ export class CheckpointScheduler {
 
   /** The leader needs the snapshot to truncate the log of the former acceptors, and so to finish a membership change. */
   onReconfigurationSnapshotRequest({ below }: ReconfigurationSnapshotRequest, leader: Address): void {
-    const { batcher, retention, snapshots, reports } = this.learner;
+    const { batcher, retention, snapshots, reports } = this.parts;
     batcher.flush();
     retention.assumeMember();
     snapshots.request(below);
@@ -54,47 +90,49 @@ export class CheckpointScheduler {
   }
 
   onDivergedDigestsDiscarded(): void {
-    this.learner.replay.onDivergedDigestsDiscarded();
-    this.learner.supervisor.stopIfFailed();
+    this.parts.replay.onDivergedDigestsDiscarded();
+    this.parts.supervisor.stopIfFailed();
     this.writeIfDue();
   }
 
   onNodeStopping(): void {
-    this.learner.batcher.markAwaited();
+    this.parts.batcher.markAwaited();
     this.stop();
   }
 
   /** Starts the final snapshot of a stopping node. */
   stop(): void {
-    const { replay, guard, finalSnapshot, catchUp, hasAcceptor } = this.learner;
+    const { healthContext } = this;
+    const { replay, guard, finalSnapshot, catchUp } = this.parts;
     // Write the replay digests now, because the process may be killed before the final snapshot is durable.
     replay.sync();
     guard.onOrderlyStop();
-    finalSnapshot.begin(Math.max(catchUp.commit, replay.end), hasAcceptor);
+    finalSnapshot.begin(Math.max(catchUp.commit, replay.end), healthContext.hasAcceptor);
     this.writeIfDue();
   }
 
   onVotedEndAtShutdown({ end }: VotedEndAtShutdown): void {
-    this.learner.finalSnapshot.onVotedEnd(end);
+    this.parts.finalSnapshot.onVotedEnd(end);
     this.writeIfDue();
   }
 
   onFinalSnapshotProgressTimer(): void {
-    this.learner.finalSnapshot.checkProgress();
+    this.parts.finalSnapshot.checkProgress();
     this.writeIfDue();
   }
 
   onCheckpointDurable(): void {
-    const { effects, replica, replay, snapshots, catchUp, reports, retained, supervisor } = this.learner;
+    const { effects, replica } = this.healthContext;
+    const { replay, snapshots, catchUp, reports, retained, supervisor } = this.parts;
     snapshots.onDurable();
     supervisor.recordRepair();
     if (snapshots.hasSavedInstalled) {
       replica.health.report({ kind: 'saved' });
-      this.learner.confirmer.onStateSaved();
+      this.parts.confirmer.onStateSaved();
     }
     // Delete the replay digests that the snapshot covers, unless fragments of an incoming snapshot are on disk. Both share the auxiliary
     // storage, so the digests are then deleted later, with the fragments.
-    const hasRewritten = this.learner.confirmer.rewriteIdleRecord();
+    const hasRewritten = this.parts.confirmer.rewriteIdleRecord();
     if ((replay.compact(snapshots.next) || hasRewritten) && !catchUp.fetcher.hasFragmentsOnDisk) effects.clearAside(retained);
     if (!this.isInstallUnsaved) catchUp.onStateSaved();
     reports.reportSnapshot(snapshots.next);
