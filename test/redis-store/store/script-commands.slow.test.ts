@@ -72,7 +72,7 @@ test('cjson has the settings of Redis, separately for each cjson.new(), and repo
 /** The expected values are the replies of the second release. */
 test('scripts of the first sandbox keep their released behavior, and EPaxos proposes no later command', () => {
   const released = FIRST_SCRIPTS.get('EVAL')!;
-  expect(['EVAL', 'SET', 'SCAN', 'LPUSH'].map((name) => LEADERLESS_COMMANDS.get(name)?.op)).toEqual([54, 27, 59, undefined]);
+  expect(['EVAL', 'SET', 'SCAN', 'LPUSH'].map((name) => LEADERLESS_COMMANDS.get(name)?.op)).toEqual([54, 27, 20, undefined]);
   const replica = new Replica();
   const run = (source: string): unknown => plain(replica.runAll({ command: released, args: [source, '0'] })[0]!);
   expect(

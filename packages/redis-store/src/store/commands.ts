@@ -76,6 +76,9 @@ export const FIRST_SCRIPTS = legacyScripts(54, FIRST_EDITION);
 /** The opcodes that run scripts in the second version of the Lua sandbox, in log formats 5 and 6. */
 export const SECOND_SCRIPTS = legacyScripts(78, SECOND_EDITION);
 
+/** Under version 1 of the rules, only this SCAN limits the size of a page. */
+const FIRST_SCAN = generic(20, 'SCAN', -2, 'read', NO_KEYS, keys.scan, 'iterates over keys');
+
 /**
  * All Redis commands of the store, as they behaved before later corrections (`behaviour-version.ts`). Opcodes, the server's dispatch,
  * COMMAND and the README all derive from this table.
@@ -85,7 +88,7 @@ const VERSION_1: readonly StoreCommand[] = [
   string(2, 'SET', -3, 'write', ONE_KEY, strings.legacySet, 'sets a value and, optionally, its expiry'),
   generic(16, 'EXPIRE', -3, 'write', ONE_KEY, expiry.legacyExpire, 'sets the time to live of a key, in seconds'),
   generic(17, 'PEXPIRE', -3, 'write', ONE_KEY, expiry.legacyPexpire, 'sets the time to live of a key, in milliseconds'),
-  generic(20, 'SCAN', -2, 'read', NO_KEYS, keys.scan, 'iterates over keys'),
+  FIRST_SCAN,
   ...FIRST_SCRIPTS.values(),
   ...SECOND_SCRIPTS.values(),
 
@@ -229,6 +232,7 @@ const LEGACY_SCRIPT_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION
 export const LEADERLESS_COMMANDS: ReadonlyMap<string, StoreCommand> = byName([
   ...LEGACY_SCRIPT_COMMANDS.values(),
   ...FIRST_SCRIPTS.values(),
+  FIRST_SCAN,
 ]);
 
 /** The log format that has the same commands, which such a store reports. */
