@@ -31,6 +31,7 @@ export interface Builtins {
     appendFileSync(path: string, data: Uint8Array, options: { mode: number }): void;
     utimesSync(path: string, accessed: Date, modified: Date): void;
     rmdirSync(path: string): void;
+    readFileSync(path: string, encoding: 'utf8'): string;
     readdirSync(path: string): string[];
     existsSync(path: string | URL): boolean;
     renameSync(from: string, to: string): void;

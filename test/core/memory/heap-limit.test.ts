@@ -11,7 +11,8 @@ test.each([
   [352, ['--max-old-space-size=256'], 256],
   [304, ['--min-semi-space-size=16', '--max_old_space_size=256'], 256],
   [352, ['--max-old-space-size=128', '--max-old-space-size=256'], 256],
+  [578, ['--max-old-space-size-percentage=10', '--max-old-space-size=256'], 482],
   [4192, ['--max-semi-space-size=20'], 4096],
 ])('a heap limit of %i MB with flags %j leaves %i MB of old space', (limit, flags, old) => {
-  expect(oldSpaceLimit({ limit: limit * MB, flags }) / MB).toBe(old);
+  expect(oldSpaceLimit({ limit: limit * MB, flags, memoryBytes: 4825 * MB }) / MB).toBe(old);
 });

@@ -52,6 +52,7 @@ export { crc32 } from '../encoding/crc32.js';
 export { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 export { MemoryBudget } from '../memory/memory-budget.js';
 export { NativeMemory } from '../memory/native-memory.js';
+export { systemMemoryBytes } from '../memory/system-memory.js';
 export { programStateReporter } from '../node/program-probation.js';
 export { startClient } from '../node/start-client.js';
 export { backupChunks } from '../operations/backup/stream-backup-chunks.js';

@@ -2,6 +2,7 @@ import { type Builtins, type NodeProcess, nodeProcess } from '../node-process.js
 import { oldSpaceLimit } from './heap-limit.js';
 import { IncrementalCollector } from './incremental-collector.js';
 import { NativeMemory } from './native-memory.js';
+import { ownMemoryBytes, systemMemoryBytes } from './system-memory.js';
 
 /** The memory that a thread uses, in bytes. */
 export interface HeapUsage {
@@ -34,7 +35,7 @@ type Collector = (options?: { readonly type: 'minor' }) => void;
 const withNativeMemory = ({ heap, external }: HeapUsage): HeapUsage => ({ heap, external: external + NativeMemory.totalBytes });
 
 class V8HeapMeter implements HeapMeter {
-  readonly systemBytes: number;
+  readonly systemBytes = systemMemoryBytes();
   readonly heapLimitBytes: number;
   #live: HeapUsage;
   readonly #v8: Builtins['node:v8'];
@@ -46,10 +47,8 @@ class V8HeapMeter implements HeapMeter {
     const { execArgv = [], env } = process;
     this.#v8 = process.getBuiltinModule('node:v8');
     const flags = [...(env?.NODE_OPTIONS ?? '').split(/\s+/), ...execArgv];
-    this.heapLimitBytes = oldSpaceLimit({ limit: this.#v8.getHeapStatistics().heap_size_limit, flags });
-    const machineBytes = process.getBuiltinModule('node:os').totalmem();
-    // If the system sets no limit, `constrainedMemory` returns 0 or more than any machine has.
-    this.systemBytes = Math.min(process.constrainedMemory?.() || Number.POSITIVE_INFINITY, machineBytes);
+    const limit = this.#v8.getHeapStatistics().heap_size_limit;
+    this.heapLimitBytes = oldSpaceLimit({ limit, flags, memoryBytes: ownMemoryBytes(process) });
     this.#live = this.#read();
     this.#incrementalCollector = new IncrementalCollector(process, (isForced) => {
       // Near its heap limit, V8 turns a minor collection into a full one, which would otherwise lead to the next without end.

@@ -1,4 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
+import { systemMemoryBytes } from '@synod/core/internal';
 import { sqliteError } from '../result-codes.js';
 
 /** A limit on the size of a result. A value counts as its length plus `valueBytes`, and a row as its values plus `rowBytes`. */
@@ -10,7 +11,7 @@ export interface ResultLimit {
 
 /** The limit that keeps one result from exhausting the process's memory. The rest is for the copies that this package and an ORM make. */
 export const RESULT_LIMIT: ResultLimit = {
-  maxBytes: Math.floor(Math.min(getHeapStatistics().heap_size_limit, process.constrainedMemory() || Number.POSITIVE_INFINITY) / 4),
+  maxBytes: Math.floor(Math.min(getHeapStatistics().heap_size_limit, systemMemoryBytes()) / 4),
   rowBytes: 128,
   valueBytes: 32,
 };
