@@ -73,7 +73,7 @@ export const lockByKeeper = async (path: string, onLost: (error: StorageError) =
   try {
     keeper = startKeeper(path, args);
   } catch {
-    // Deno, and Node with --permission, require permission to spawn a process.
+    // Deno requires permission to spawn a process.
     return 'impossible';
   }
   const ended = new Promise<void>((resolve) => {

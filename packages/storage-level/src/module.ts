@@ -1,5 +1,6 @@
 import { LOGGER, type Logger } from '@synod/core';
 import { STORAGE } from '@synod/core/storage';
+import { refusePermissionModel } from '@synod/storage-file/internal';
 import { ContainerModule } from 'inversify';
 import { LevelStorage } from './level-storage.js';
 import type { LevelStorageOptions } from './options.js';
@@ -9,8 +10,9 @@ import type { LevelStorageOptions } from './options.js';
  *
  *     startNode({ self: 'a', cluster }, zmqTransport({ … }), levelStorage({ directory: './data/a' }), counters);
  */
-export const levelStorage = (options: LevelStorageOptions): ContainerModule =>
-  new ContainerModule(({ bind }) => {
+export const levelStorage = (options: LevelStorageOptions): ContainerModule => {
+  refusePermissionModel();
+  return new ContainerModule(({ bind }) => {
     bind(STORAGE)
       .toResolvedValue(
         (logger: Logger | undefined) => new LevelStorage({ ...(logger && { logger }), ...options }),
@@ -18,3 +20,4 @@ export const levelStorage = (options: LevelStorageOptions): ContainerModule =>
       )
       .inSingletonScope();
   });
+};

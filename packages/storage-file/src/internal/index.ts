@@ -19,3 +19,4 @@ export { Manifest, type ManifestLocation } from '../log/manifest.js';
 export { type Steps, sequence, wait } from '../log/observable-coroutines.js';
 export { hasTooManyFiles } from '../log/resource-errors.js';
 export { UnsyncedRecords } from '../log/unsynced-records.js';
+export { refusePermissionModel } from '../refuse-permission-model.js';
