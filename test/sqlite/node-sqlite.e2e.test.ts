@@ -77,3 +77,11 @@ test('without any driver, the error names the package to install', async () => {
   );
   expect(error).toEqual(['MISSING_PACKAGE', expect.stringMatching(/node:sqlite.*npm install better-sqlite3/)]);
 });
+
+test('node:sqlite is used where better-sqlite3 may not generate code', async () => {
+  const program = `
+    const { connect } = await import(${urlOf('../../packages/sqlite/dist/load-driver.js')});
+    console.log(JSON.stringify(connect(':memory:').prepare('SELECT 1 AS one').get()));`;
+  const { stdout } = await run(process.execPath, ['--disallow-code-generation-from-strings', '--input-type=module', '-e', program]);
+  expect(JSON.parse(stdout)).toEqual({ one: 1 });
+});

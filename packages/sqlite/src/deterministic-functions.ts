@@ -1,7 +1,7 @@
 import type { Connection, Statement } from './driver-types.js';
 import { connect } from './load-driver.js';
 import { sqliteError } from './result-codes.js';
-import { blankCommentsAndQuoted } from './sql-text.js';
+import { blankCommentsAndQuoted, withInsertions } from './sql-text.js';
 
 /** The time and randomness available to SQL while a call runs. */
 export interface SqlEnvironment {
@@ -34,9 +34,10 @@ const QUOTED_CALL = new RegExp(`["\`[](${TIME_FUNCTION_NAMES})["\`\\]]\\s*\\(`, 
 /** Rewrites an expression so that it throws if it reads the current time. */
 export const forbidCurrentTime = (expression: string): string => {
   const sql = expression.replace(QUOTED_CALL, ' $1(');
-  return [...blankCommentsAndQuoted(sql).matchAll(CALL)].reduceRight(
-    (text, { index }) => text.slice(0, index) + STRICT_FUNCTION_PREFIX + text.slice(index),
+  const calls = [...blankCommentsAndQuoted(sql).matchAll(CALL)];
+  return withInsertions(
     sql,
+    calls.map(({ index }) => [index, STRICT_FUNCTION_PREFIX]),
   );
 };
 

@@ -8,11 +8,10 @@ import { blankCommentsAndQuoted, quoteIdentifier, stripComments } from './sql-te
 // functions. Such an index would later mismatch its rows, and every node would treat its file as corrupt. So temporary triggers evaluate
 // the same expressions again, using functions that reject 'now'.
 
-/** Splits the parenthesized list that starts at index `open` into its comma-separated terms. */
-export const termsAt = (sql: string, open: number): readonly string[] => {
-  const blank = blankCommentsAndQuoted(sql);
+/** Splits the parenthesized list that starts at index `open` into its comma-separated terms. `blank` is `blankCommentsAndQuoted(sql)`. */
+export const termsAt = (sql: string, blank: string, open: number): readonly string[] => {
   const terms: string[] = [];
-  for (let [at, from, depth] = [open + 1, open + 1, 1]; depth > 0; at++) {
+  for (let [at, from, depth] = [open + 1, open + 1, 1]; depth > 0 && at < blank.length; at++) {
     depth += Number(blank[at] === '(') - Number(blank[at] === ')');
     if (depth > 1 || (depth === 1 && blank[at] !== ',')) continue;
     terms.push(sql.slice(from, at));
@@ -25,8 +24,8 @@ export const termsAt = (sql: string, open: number): readonly string[] => {
 const computedExpressions = (type: string, sql: string): { readonly terms: readonly string[]; readonly where: string } => {
   const blank = blankCommentsAndQuoted(sql);
   if (type === 'table')
-    return { terms: [...blank.matchAll(/\bas\s*\(/gi)].flatMap(({ index }) => termsAt(sql, blank.indexOf('(', index))), where: '1' };
-  const terms = termsAt(sql, blank.indexOf('(')).map((term) => term.replace(/\b(asc|desc)\s*$/i, ''));
+    return { terms: [...blank.matchAll(/\bas\s*\(/gi)].flatMap(({ index }) => termsAt(sql, blank, blank.indexOf('(', index))), where: '1' };
+  const terms = termsAt(sql, blank, blank.indexOf('(')).map((term) => term.replace(/\b(asc|desc)\s*$/i, ''));
   const where = blank.search(/(?<=\)\s*where)\b/i);
   return { terms, where: where < 0 ? '1' : `(${sql.slice(where)})` };
 };

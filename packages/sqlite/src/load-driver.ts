@@ -47,8 +47,13 @@ const load = (module?: string): LoadedDriver => {
   try {
     const require = requireFrom(import.meta.url);
     const better = (module === undefined ? require('better-sqlite3') : require(module)) as Driver;
-    // The native binary is loaded on first use. The package has none for some platforms.
-    new better(':memory:').close();
+    // The first use loads the native binary, which some platforms lack. Reading a row generates code, which a flag of Node.js can forbid.
+    const db = new better(':memory:');
+    try {
+      db.prepare('SELECT 1').get();
+    } finally {
+      db.close();
+    }
     return { driver: better, module: module ?? require.resolve('better-sqlite3') };
   } catch (cause) {
     const builtIn = nodeSqlite();

@@ -1,6 +1,4 @@
-import { stripCommentsAndQuoted, withoutLiterals } from './sql-text.js';
-
-const PARAMETER = /\?(\d*)|(?:[@:]|(?<![\w$\P{ASCII}])\$)([\w$\P{ASCII}]+)/gu;
+import { PARAMETER, stripCommentsAndQuoted, withoutLiterals } from './sql-text.js';
 
 const isPlain = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'number' || value === null || ArrayBuffer.isView(value);
@@ -36,13 +34,20 @@ export class ParameterBinder {
     private readonly sql: string,
     private readonly wording = WORDING,
   ) {
-    const parameters: (string | undefined)[] = [];
+    const nameAt = new Map<number, string>();
+    const indexOf = new Map<string, number>();
+    let length = 0;
     for (const [, number, name = number || undefined] of stripCommentsAndQuoted(sql).matchAll(PARAMETER)) {
-      if (number) parameters[Number(number) - 1] = number;
-      else if (name === undefined || !parameters.includes(name)) parameters.push(name);
+      if (name === undefined) length++;
+      else if (number || nameAt.get(indexOf.get(name) ?? -1) !== name) {
+        const index = number ? Number(number) - 1 : length;
+        nameAt.set(index, name);
+        indexOf.set(name, index);
+        length = Math.max(length, index + 1);
+      }
     }
-    this.#names = parameters.filter((name) => name !== undefined);
-    this.#count = parameters.length - this.#names.length;
+    this.#names = [...nameAt].sort(([a], [b]) => a - b).map(([, name]) => name);
+    this.#count = length - this.#names.length;
   }
 
   /**

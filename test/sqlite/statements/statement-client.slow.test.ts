@@ -29,6 +29,21 @@ describe.each(['on disk', 'in memory'])('a database %s', (where) => {
     await expect(db.execute('SELECT * FROM nowhere')).rejects.toMatchObject(coded('SQLITE_ERROR'));
   });
 
+  test('reads comments and parameter names as SQLite does', async () => {
+    const db = await started("CREATE INDEX by_name ON items (name -- it's\r(\n)");
+    await db.execute("INSERT INTO items (name) -- it's\r?\u2028?\nVALUES (:a || @a || $a)", { a: 'x' });
+    expect(await names(db)).toEqual(['xxx']);
+  });
+
+  test('refuses an oversized literal, and arguments that repeat a buffer, with the limit', async () => {
+    const db = await started();
+    const tooBig = { ...coded('SQLITE_TOOBIG'), message: expect.stringContaining('the limit is 1047552') };
+    const bytes = Buffer.alloc(500_000);
+    await expect(db.execute(`INSERT INTO items (name) VALUES ('${'a'.repeat(2e6)}')`)).rejects.toMatchObject(tooBig);
+    await expect(db.batch(Array(100_000).fill({ sql: ADD, args: [bytes] }))).rejects.toMatchObject(tooBig);
+    await expect(db.execute('SELECT ?', Array(100_000).fill(bytes))).rejects.toMatchObject(coded('SQLITE_TOOBIG'));
+  });
+
   test('stores the time and the random values that the caller saw, across reads, failures and interruptions', async () => {
     const db = await started();
     const RANDOM = "INSERT INTO items (name) VALUES (hex(randomblob(8)) || unixepoch('subsec') || last_insert_rowid()) RETURNING name";

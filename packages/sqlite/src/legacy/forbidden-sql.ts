@@ -21,7 +21,7 @@ const FORBIDDEN_PATTERNS = [
 
 /** Statements that a call may not run: each call is already its own transaction, and a temporary table would be gone after a restart. */
 const FORBIDDEN_STATEMENTS =
-  /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|[a-z\s]*(\btemp|['"`[]temp['"`\]])\s*\.))/i;
+  /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s(\s*temp|[a-z\s]*(\btemp|['"`[]temp['"`\]])\s*\.))/i;
 const QUOTED_TEMP = /^.temp.$/i;
 /** Matches this package's internal tables and the `pragma_` tables, which describe the local file. */
 const INTERNAL_TABLES = /\b(_synod|pragma_)/i;

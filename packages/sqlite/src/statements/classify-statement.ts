@@ -17,16 +17,16 @@ const READ_ONLY_PRAGMAS =
   /^(table_x?info|table_list|index_x?info|index_list|foreign_key_list|foreign_key_check|integrity_check|quick_check)$/;
 /** Pragmas that act without an argument. Any other then only reports a value. */
 const ACTING_PRAGMAS = /^(incremental_vacuum|wal_checkpoint|shrink_memory)$/;
-const PRAGMA = /^pragma\s+(?:["`[]?main["`\]]?\s*\.\s*)?["`[]?(\w+)["`\]]?\s*(?:[=(]\s*(.*?)\s*\)?)?$/is;
+const PRAGMA = /^pragma\s+(?:["`[]?main["`\]]?\s*\.\s*)?["`[]?(\w+)["`\]]?\s*(?:[=(](.*))?$/is;
 const SAVEPOINT =
-  /^(savepoint|release|rollback)(?:\s+transaction)?(\s+to)?(?:\s+savepoint)?(?:\s+([\w$\P{ASCII}]+)|\s*["'`[](.*)["'`\]])$/isu;
+  /^(savepoint|release|rollback)(?:\s+transaction)?(\s+to)?(?:\s+savepoint)?(?:[\t-\r ]+([\w$\u0080-\uffff]+)|\s*["'`[](.*)["'`\]])$/is;
 /** The keywords that make a `WITH` statement a write. SQLite allows none of them as a bare name. */
 const WRITE_VERB = /(?<![\w$:@\P{ASCII}])(insert|update|delete|replace\s+into)(?![\w$\P{ASCII}])/u;
 
 const planPragma = (text: string): StatementKind => {
   const [, pragmaName = '', argument] = PRAGMA.exec(text) ?? [];
   const name = pragmaName.toLowerCase();
-  const value = argument?.replace(/['"]/g, '').toLowerCase();
+  const value = argument?.replace(/\)$/, '').trim().replace(/['"]/g, '').toLowerCase();
   if (name === 'optimize') return { kind: 'optimize' };
   if (READ_ONLY_PRAGMAS.test(name) || (value === undefined && name !== '' && !ACTING_PRAGMAS.test(name))) return { kind: 'read' };
   const isOn = /^(on|1|true|yes)$/.test(value ?? '');

@@ -6,6 +6,7 @@ import { classifyStatement, type StatementKind } from './classify-statement.js';
 import type { MayRunHere, StatementRequest } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
 import { GUARD_MESSAGE } from './import-target.js';
+import { transactionTooLargeError } from './request-builder.js';
 import { SWAP_SQL } from './staging-table.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
 import { type CheckedStatement, DEFAULT_SETTINGS } from './statement-executor.js';
@@ -143,11 +144,7 @@ export class OpenTransaction {
     const { maxBytes } = this.options;
     if (state.statements.length > 0) this.#texts ??= new Set(state.statements.map(([text]) => text));
     const bytes = state.bytes + values.length + STATEMENT_OVERHEAD_BYTES + (this.#texts?.has(sql) ? 0 : Buffer.byteLength(sql) + 8);
-    if (bytes > maxBytes)
-      throw sqliteError(
-        'TOOBIG',
-        `the statements and values of this transaction need ${bytes} bytes, and the limit is ${maxBytes}. Split it, or raise settings.commandBytes`,
-      );
+    if (bytes > maxBytes) throw transactionTooLargeError(bytes, maxBytes);
     const result = run(statementEnvironment(state.time, state.seed, state.statements.length));
     state.statements.push([sql, values]);
     this.#texts?.add(sql);

@@ -119,10 +119,11 @@ export const compileUsesOf = (object: SchemaObject): readonly (StatementBytecode
 const checkConstraints = ({ db, name }: SchemaObject, sql: string): void => {
   const blank = blankCommentsAndQuoted(sql);
   for (const { index } of blank.matchAll(/\bcheck\s*\(/gi)) {
-    const condition = forbidCurrentTime(stripComments(termsAt(sql, blank.indexOf('(', index)).join()));
-    for (const { 0: start, index: at } of blankCommentsAndQuoted(condition).matchAll(TIME_CALL))
+    const condition = forbidCurrentTime(stripComments(termsAt(sql, blank, blank.indexOf('(', index)).join()));
+    const blankCondition = blankCommentsAndQuoted(condition);
+    for (const { 0: start, index: at } of blankCondition.matchAll(TIME_CALL))
       try {
-        const call = `${start}${termsAt(condition, at + start.length - 1).join()})`;
+        const call = `${start}${termsAt(condition, blankCondition, at + start.length - 1).join()})`;
         db.exec(`SELECT ${call} FROM (SELECT 1) LEFT JOIN main.${quoteIdentifier(name)} ON 0`);
       } catch (error) {
         if (isLocalFailure(error)) throw error;

@@ -8,7 +8,6 @@ import type {
   SqlClient,
   SqlExecuteOptions,
   SqlStatement,
-  SqlStatementOptions,
   SqlStatus,
   SqlTransaction,
   SqlTransactionOptions,
@@ -23,13 +22,14 @@ import { IMPORT_MARKER_TABLE, importTargetOf } from './import-target.js';
 import type { LocalReplica } from './local-replica.js';
 import { QueueBudget } from './queue-budget.js';
 import { ReadBarrier } from './read-barrier.js';
+import { RequestBuilder } from './request-builder.js';
 import type { ResultLimit } from './result-limit.js';
 import { SnapshotTransaction } from './snapshot-transaction.js';
 import { SqlProcessPool } from './sql-process-pool.js';
 import { endedError, type Session, strayWriteError, type TransactionJob, unconfirmedRowsError } from './transaction-job.js';
 import { type SchedulerOptions, TransactionScheduler } from './transaction-scheduler.js';
 import { TransactionScope } from './transaction-scope.js';
-import { asTransactionError, emptyResult, encodeArguments, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
+import { asTransactionError, emptyResult, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
 import { LEASE_MS, nodeOf } from './write-turn-state.js';
 
 const DEFAULT_DEADLINE_MS = 15_000;
@@ -56,12 +56,6 @@ export interface ClientOptions extends SchedulerOptions {
   /** Max total size in bytes of the pending writes, and again of the pending reads. */
   readonly queueBytes: number;
 }
-
-const requestOf = (sql: string, args: SqlArguments | undefined, { bigints }: SqlStatementOptions = {}): StatementRequest => ({
-  sql,
-  values: encodeArguments(args),
-  bigints: bigints === true,
-});
 
 const checkedMs = (name: string, value: number): number => {
   if (typeof value === 'number' && value > 0 && value <= MAX_DELAY_MS) return value;
@@ -129,9 +123,9 @@ export class StatementClient implements SqlClient {
 
   async execute<Row>(sql: string, args?: SqlArguments, options: SqlExecuteOptions = {}): Promise<SqlResult<Row>> {
     this.log[CHECK_OPTIONS]?.(options, OPTION_NAMES);
-    const plan = classifyStatement(sql);
+    const request = this.#requestOf(sql, args, options);
+    const plan = classifyStatement(request.sql);
     const { kind } = plan;
-    const request = requestOf(sql, args, options);
     if (kind === 'read') return withRows((await this.#read([request], options))[0] as RawResult);
     if ('name' in plan || kind === 'defer keys' || (kind === 'legacy alter' && plan.isOn))
       refuse('this statement needs a transaction', sql);
@@ -144,8 +138,8 @@ export class StatementClient implements SqlClient {
 
   async batch(statements: readonly (string | SqlStatement)[], options: SqlTransactionOptions = {}): Promise<SqlResult[]> {
     this.log[CHECK_OPTIONS]?.(options, OPTION_NAMES);
-    const requests = statements.map((one) => (typeof one === 'string' ? requestOf(one, undefined) : requestOf(one.sql, one.args, one)));
-    const onlyReads = requests.map(({ sql }) => classifyStatement(sql)).every(({ kind }) => kind === 'read');
+    const requests = this.#requestsOf(statements);
+    const onlyReads = requests.every(({ sql }) => classifyStatement(sql).kind === 'read');
     const results = await (onlyReads ? this.#read(requests, options) : this.#write(requests, limitsOf(options)));
     return results.map((result) => withRows(result));
   }
@@ -208,15 +202,12 @@ export class StatementClient implements SqlClient {
   /** Like `transactionUnchecked`, for a list of statements. */
   batchUnchecked(statements: readonly SqlStatement[], deadline = LONG_TIMEOUT_MS): Promise<unknown> {
     const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline }), hasTimeout: false, isImport: true };
-    return this.#write(
-      statements.map(({ sql, args }) => requestOf(sql, args)),
-      limits,
-    );
+    return this.#write(this.#requestsOf(statements), limits);
   }
 
   /** Runs an operator's read in a reader process if the database is a file, and there stops reading at the limit. */
   async readTruncated(sql: string, limit: ResultLimit): Promise<RawResult> {
-    const requests = [requestOf(sql, [], { bigints: true })];
+    const requests = [this.#requestOf(sql, [], { bigints: true })];
     const results = await this.#barrier.read(barrierOptionsOf({}), async (replica) => {
       const { processes } = replica;
       if (!(processes instanceof SqlProcessPool) || isImporting(replica)) return undefined;
@@ -239,6 +230,14 @@ export class StatementClient implements SqlClient {
 
   endProcesses(): void {
     this.#barrier.replica?.processes.close();
+  }
+
+  readonly #requestOf: RequestBuilder['build'] = (sql, args, options) =>
+    new RequestBuilder(this.options.maxBytes).build(sql, args, options);
+
+  #requestsOf(statements: readonly (string | SqlStatement)[]): StatementRequest[] {
+    const builder = new RequestBuilder(this.options.maxBytes);
+    return statements.map((one) => (typeof one === 'string' ? builder.build(one, undefined) : builder.build(one.sql, one.args, one)));
   }
 
   async #createScheduler(deadline: number): Promise<TransactionScheduler> {
@@ -349,7 +348,7 @@ export class StatementClient implements SqlClient {
     const limits = { ...limitsOf(options), isImport };
     const { readOnly = false } = options;
     const snapshot = readOnly ? await this.#openSnapshot(limits.deadlineMs) : undefined;
-    if (snapshot !== undefined) return handleOf(new SnapshotTransaction(snapshot, limits.timeoutMs));
+    if (snapshot !== undefined) return handleOf(new SnapshotTransaction(snapshot, limits.timeoutMs), this.#requestOf);
     const writer = this.#writer ?? (await this.#createScheduler(limits.deadlineMs));
     // The memory that a waiting transaction keeps alive is unknown. A single one passes, because it may delete rows.
     if (!readOnly && writer.unsubmitted > 0 && writer.replica.isMemoryFull)
@@ -362,8 +361,9 @@ export class StatementClient implements SqlClient {
     const start: TransactionJob['start'] = (session) => {
       db = writer.replica.database();
       const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
-        if (readOnly) requireRead(sql);
-        const result = session.execute(requestOf(sql, args, statementOptions));
+        const request = this.#requestOf(sql, args, statementOptions);
+        if (readOnly) requireRead(request.sql);
+        const result = session.execute(request);
         return withRows(result instanceof Promise ? await result : result);
       };
       started.resolve({ execute, commit: (value) => session.commit(value), rollback: (error) => session.rollback(error), outcome });
@@ -420,10 +420,11 @@ const runAll = (requests: readonly StatementRequest[], session: Session): void =
   runRest();
 };
 
-const handleOf = (tx: SnapshotTransaction): TransactionHandle => ({
+const handleOf = (tx: SnapshotTransaction, requestOf: RequestBuilder['build']): TransactionHandle => ({
   execute: async (sql, args, options) => {
-    requireRead(sql);
-    return withRows(await tx.read(requestOf(sql, args, options)));
+    const request = requestOf(sql, args, options);
+    requireRead(request.sql);
+    return withRows(await tx.read(request));
   },
   commit: tx.commit,
   rollback: tx.rollback,

@@ -11,6 +11,7 @@ test.each([
   ["SELECT 'a;\nb'';\n', \"c;\", `d;`, [e;]", "SELECT ''"],
   ["SELECT 1 -- it's; a comment\n+ 2", 'SELECT /* one;\ntwo */ 3 /*/ ; */'],
   ['create /* a */ trigger t after insert on a begin\nselect case when 1 then 2 end;\nselect 3;\nend', 'SELECT 4'],
+  ['SELECT 1 -- a\r;\n+ 2', "SELECT 'a\n;\n/*\n' /* b\n;\n*/"],
   ['CREATE TABLE "trigger" (a)', 'CREATE TABLE triggers (a)', 'END'],
 ])('the shell splits a script at the semicolons after %j', (...statements) => {
   expect(split(statements.join(';'))).toEqual(statements);

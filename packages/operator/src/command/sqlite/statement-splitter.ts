@@ -1,5 +1,5 @@
 /** A quoted text, a comment, a word, or any other character that is not whitespace. A quote or a block comment may be unclosed. */
-const TOKEN = /'[^']*'?|"[^"]*"?|`[^`]*`?|\[[^\]]*\]?|--.*|\/\*[\s\S]*?(?:\*\/|$)|[\w$\P{ASCII}]+|\S/gu;
+const TOKEN = /'[^']*'?|"[^"]*"?|`[^`]*`?|\[[^\]]*\]?|--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)|[\w$\u0080-\uffff]+|\S/g;
 const TRIGGER_START = /^(explain (query plan )?)?create (temp(orary)? )?trigger\b/;
 const KEPT_TOKENS = 7;
 
@@ -9,10 +9,12 @@ export interface ScriptStatement {
   readonly start: string;
 }
 
-const isUnclosed = (token: string): boolean => {
-  if (token.startsWith('/*')) return token.length < 4 || !token.endsWith('*/');
-  const [opening = ''] = token;
-  return /['"`[]/.test(opening) && (token.length < 2 || !token.endsWith(opening === '[' ? ']' : opening));
+/** Returns the text that would close a quote or a block comment, or undefined for a complete token. */
+const missingEndOf = (token: string): string | undefined => {
+  const opening = /^(['"`[]|\/\*)/.exec(token)?.[0];
+  if (opening === undefined) return undefined;
+  const end = opening === '[' ? ']' : opening === '/*' ? '*/' : opening;
+  return token.length >= 2 * end.length && token.endsWith(end) ? undefined : end;
 };
 
 /** Splits lines of SQL into statements. A semicolon ends a statement, except in quotes, comments, and the body of a trigger. */
@@ -21,6 +23,8 @@ export class StatementSplitter {
   #scanned = '';
   /** The text of a quote or comment that continues on the next line. */
   #unclosed = '';
+  /** The text that will close `#unclosed`. */
+  #end = '';
   #firstTokens: string[] = [];
   #lastTokens = ['', ''];
 
@@ -30,12 +34,18 @@ export class StatementSplitter {
 
   /** Returns the statements that this line completes. */
   add(line: string): readonly ScriptStatement[] {
+    // Scanning the unclosed text again for each line would take quadratic time.
+    if (this.#unclosed !== '' && !line.includes(this.#end)) {
+      this.#unclosed += `${line}\n`;
+      return [];
+    }
     const text = `${this.#unclosed}${line}\n`;
     const statements: ScriptStatement[] = [];
     let from = 0;
     this.#unclosed = '';
     for (const { 0: token, index } of text.matchAll(TOKEN)) {
-      if (isUnclosed(token)) this.#unclosed = token;
+      const end = missingEndOf(token);
+      if (end !== undefined) [this.#unclosed, this.#end] = [token, end];
       else if (token === ';' && !this.#isInTrigger) {
         this.#scanned += text.slice(from, index);
         from = index + 1;
