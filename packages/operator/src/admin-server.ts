@@ -12,6 +12,7 @@ import { backup } from './http/backup.js';
 import { ConnectionLimiter } from './http/connection-limiter.js';
 import { events } from './http/events.js';
 import { BadRequest, errorBodyOf, json, text } from './http/http-helpers.js';
+import { inTurn } from './http/in-turn.js';
 import { repair } from './http/repair-route.js';
 import type { Route, Routes } from './http/route.js';
 import { traces } from './http/traces.js';
@@ -89,7 +90,7 @@ export class AdminServer {
 
   /** Starts listening, and resolves with the server's URL. */
   async open(): Promise<string> {
-    const server = createServer((request, response) => void this.#handleRequest(request, response));
+    const server = createServer(inTurn((request, response) => void this.#handleRequest(request, response)));
     const { keys } = this.options.credentials;
     if (keys.length > 0)
       acceptTls(server, keys, {
