@@ -1,6 +1,6 @@
 import type { ReplicatedClient } from '@synod/core';
 import type { KeyValueCommand, KeyValueInvocation, KeyValueResult, SeededRandom, Workload } from '@synod/core/simulation';
-import { type Call, Failure, type Reply, type Request, type Requests, Status } from '@synod/redis-store';
+import { type Call, Failure, type Reply, type Request, type Requests, Status, TypedReply } from '@synod/redis-store';
 import { STORE_COMMANDS } from '../../../packages/redis-store/dist/store/commands.js';
 
 export type StoreClient = ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>;
@@ -57,6 +57,7 @@ const requestOf = (asked: KeyValueInvocation): Request => {
 const resultOf = (reply: Reply): KeyValueResult => {
   if (reply instanceof Failure) return { error: reply.error };
   if (reply instanceof Status) return reply.status;
+  if (reply instanceof TypedReply) return resultOf(reply.content);
   if (typeof reply === 'bigint') return String(reply);
   return reply === null || typeof reply !== 'object' ? reply : reply.map(resultOf);
 };

@@ -9,7 +9,11 @@ const double = (score: Reply): ServerReply => (typeof score === 'string' ? new D
 
 const withScores = (words: readonly Reply[]): ServerReply =>
   new PairsReply(pairsOf(words).map(([member, score]) => [member, double(score)]));
-const scoresIfAsked: Shape = (words, args) => (args.slice(2).some((word) => /^WITHSCORES$/i.test(word)) ? withScores(words) : words);
+/** Returns the shape of a command whose options start at the argument `firstOption`. */
+const scoresIfAsked =
+  (firstOption: (args: Words) => number): Shape =>
+  (words, args) =>
+    args.slice(firstOption(args)).some((word) => /^WITHSCORES$/i.test(word)) ? withScores(words) : words;
 /** Shapes the reply of ZPOPMIN and ZPOPMAX. Without a count, the member and its score are returned flat, not as a nested pair. */
 const popped: Shape = (words, args) => (args.length > 1 ? withScores(words) : words.map((word, i) => (i === 1 ? double(word) : word)));
 const poppedFirst: Shape = ([key, pairs]) => [
@@ -35,9 +39,9 @@ const SHAPES: ReadonlyMap<string, Shape> = new Map<string, Shape>([
   ['LCS', (reply) => new MapReply(pairsOf(reply))],
   ['HRANDFIELD', (words, args) => (args.length > 2 ? new PairsReply(pairsOf(words)) : words)],
   ...['SMEMBERS', 'SUNION', 'SINTER', 'SDIFF', 'SPOP'].map((name) => [name, set] as const),
-  ...['ZRANGE', 'ZREVRANGE', 'ZRANGEBYSCORE', 'ZREVRANGEBYSCORE'].map((name) => [name, scoresIfAsked] as const),
+  ...['ZRANGE', 'ZREVRANGE', 'ZRANGEBYSCORE', 'ZREVRANGEBYSCORE'].map((name) => [name, scoresIfAsked(() => 3)] as const),
   ['ZRANDMEMBER', (words, args) => (args.length > 2 ? withScores(words) : words)],
-  ...['ZUNION', 'ZINTER', 'ZDIFF'].map((name) => [name, scoresIfAsked] as const),
+  ...['ZUNION', 'ZINTER', 'ZDIFF'].map((name) => [name, scoresIfAsked(([keyCount]) => 1 + Number(keyCount))] as const),
   ...['ZMPOP', 'BZMPOP'].map((name) => [name, poppedFirst] as const),
   ...['ZRANK', 'ZREVRANK'].map((name) => [name, ranked] as const),
   ['ZPOPMIN', popped],

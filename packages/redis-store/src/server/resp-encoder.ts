@@ -1,4 +1,4 @@
-import { Failure, OK, type Reply, Status } from '../store/reply.js';
+import { Failure, OK, type Reply, Status, TypedReply } from '../store/reply.js';
 
 /** The RESP version of a connection: 2 until the client sends HELLO 3. */
 export type Protocol = 2 | 3;
@@ -73,6 +73,7 @@ export const toResp = (reply: ServerReply, protocol: Protocol): string => {
   if (reply instanceof Failure) return `-${oneLine(reply.error)}\r\n`;
   if (reply instanceof TextReply) return protocol === 3 ? `=${reply.text.length + 4}\r\ntxt:${reply.text}\r\n` : bulk(reply.text);
   if (reply instanceof DoubleReply) return protocol === 3 ? `,${reply.text}\r\n` : bulk(reply.text);
+  if (reply instanceof TypedReply) return typed(reply, protocol);
   const all = (replies: readonly ServerReply[]): string => replies.map((each) => toResp(each, protocol)).join('');
   if (reply instanceof SeveralReplies) return all(reply.replies);
   if (reply instanceof MapReply && protocol === 2 && reply.inRespTwo === 'nested') return toResp(reply.pairs, protocol);
@@ -82,6 +83,12 @@ export const toResp = (reply: ServerReply, protocol: Protocol): string => {
   if (reply instanceof PairsReply) return toResp(protocol === 3 ? reply.pairs : reply.pairs.flat(), protocol);
   if (reply instanceof SetReply) return `${protocol === 3 ? '~' : '*'}${reply.members.length}\r\n${all(reply.members)}`;
   return `*${(reply as readonly ServerReply[]).length}\r\n${all(reply as readonly ServerReply[])}`;
+};
+
+const typed = ({ type, content }: TypedReply, protocol: Protocol): string => {
+  if (protocol === 2) return toResp(type === '=' ? content.slice('txt:'.length) : content, protocol);
+  if (typeof content === 'string') return type === '=' ? `=${content.length}\r\n${content}\r\n` : `${type}${content}\r\n`;
+  return `${type}${type === '%' ? content.length / 2 : content.length}\r\n${toResp(new SeveralReplies(content), protocol)}`;
 };
 
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;

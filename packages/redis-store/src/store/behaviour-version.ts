@@ -1,16 +1,18 @@
 /**
  * The version of the rules by which a command runs. Replicas of different releases execute the same log, and a restarted node replays old entries, so a
- * released behaviour never changes. A correction gets a new version, and the commands that it affects get new opcodes (`commands.ts`).
+ * released behaviour never changes. A correction gets a new version. Up to version 3 the opcode selects it (`commands.ts`), and from then on
+ * the format of the log.
  *
  * | version | log format | changes |
  * |---|---|---|
  * | 1 | up to 7 | |
  * | 2 | 8 | Redis's syntax and range for scores, stream ids and counters; 64-bit integers and `struct` in Lua; scripts pay for elements; paged strings; PUBLISH counts in scripts; limits on transactions, patterns and pages |
  * | 3 | 10 | BITFIELD; Redis's checks of HRANDFIELD's count and of `struct.unpack`'s offset; Redis's syntax for numeric strings in Lua and in `bit` |
+ * | 4 | 12 | scripts return the reply types of RESP3; their conversions stop at the limits, and name them |
  */
-export type Rules = 1 | 2 | 3;
+export type Rules = 1 | 2 | 3 | 4;
 
-let active: Rules = 3;
+let active: Rules = 4;
 
 /**
  * True if the running command must behave as in earlier releases, without later corrections, so that old log entries keep their results. A

@@ -1,3 +1,4 @@
+import type { Rules } from './behaviour-version.js';
 import { avalanche } from './fingerprint.js';
 import { Keyspace } from './keyspace.js';
 import { KeyspaceStats } from './keyspace-stats.js';
@@ -38,6 +39,8 @@ export class Databases {
    * one limit on it.
    */
   scriptSteps = 0;
+  /** The rules by which commands with the newest opcodes run, which depend on the format of the log. */
+  logRules: Rules = 4;
   /**
    * Work that commands other than scripts have done in the current request, in steps of about 20 ns, for limiting transactions. Commands
    * with legacy behaviour (`behaviour-version.ts`) are not counted.

@@ -1,4 +1,6 @@
 import type { LogPosition } from '@synod/core';
+import { SCRIPT_REPLIES_FORMAT } from '@synod/core/internal';
+import type { Rules } from './behaviour-version.js';
 import { isDigestNeeded } from './deferred-hashing.js';
 import type { Reply } from './reply.js';
 import type { Requests } from './request-types.js';
@@ -10,9 +12,19 @@ import { StoreMachine } from './store-machine.js';
  * timestamps. Execution of a batch of requests may stop early at a limit, leaving the rest without replies (`runRequests`).
  */
 export class KeyValueMachine extends StoreMachine {
+  #logRules: Rules = 4;
+
+  /** @internal */
+  readonly legacyReplay = {
+    setFormat: (format: number): void => {
+      this.#logRules = format >= SCRIPT_REPLIES_FORMAT ? 4 : 3;
+    },
+  };
+
   apply(requests: Requests, { index, time }: LogPosition): readonly Reply[] {
     if (time > this.databases.time) this.databases.advance(time);
     this.databases.setSlot(index);
+    this.databases.logRules = this.#logRules;
     const replies = runRequests(requests, this.databases);
     this.databases.deliverPublished();
     return replies;

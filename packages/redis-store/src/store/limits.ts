@@ -15,6 +15,12 @@ export const MAX_VALUE_BYTES = 4 << 20;
  */
 export const MAX_REPLY_BYTES = 4 << 20;
 
+/** Max elements of a script's reply. Lua's memory holds fewer, so only a reply that repeats a table can exceed it. */
+export const MAX_SCRIPT_REPLY_ELEMENTS = 1_000_000;
+
+/** Max total bytes of the strings that a script passes to one command or library function. */
+export const MAX_COPIED_BYTES = 32 << 20;
+
 /** Size in bytes at which one reply of SCAN, HSCAN, SSCAN or ZSCAN is cut off, leaving the rest for the next cursor. */
 export const MAX_PAGE_BYTES = 1 << 20;
 

@@ -1,9 +1,9 @@
 import type { Codec } from '@synod/core';
 import { type ByteReader, ByteWriter, concatWithCount, decodeAll, readList, textSize, varintSize } from './bytes.js';
-import { Failure, OK, type Reply, Status } from './reply.js';
+import { Failure, OK, type Reply, type ReplyType, Status, TypedReply } from './reply.js';
 
 const VERSION = 1;
-const [NIL, OKAY, STATUS, FAILURE, BULK, INTEGER, NEGATIVE, BIG, ARRAY] = [0, 1, 2, 3, 4, 5, 6, 7, 8];
+const [NIL, OKAY, STATUS, FAILURE, BULK, INTEGER, NEGATIVE, BIG, ARRAY, TYPED] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
 
 /** The codec for replies: a version byte, then an array of replies. Each reply is a tag followed by its payload. */
 export const repliesCodec: Codec<readonly Reply[]> = {
@@ -47,6 +47,7 @@ const replySize = (reply: Reply): number => {
   if (typeof reply === 'bigint') return 1 + textSize(String(reply));
   if (reply instanceof Status) return 1 + textSize(reply.status);
   if (reply instanceof Failure) return 1 + textSize(reply.error);
+  if (reply instanceof TypedReply) return 2 + replySize(reply.content);
   let size = 1 + varintSize(reply.length);
   for (const each of reply) size += replySize(each);
   return size;
@@ -62,7 +63,11 @@ const writeReply = (byteWriter: ByteWriter, reply: Reply): void => {
   } else if (typeof reply === 'bigint') writeText(byteWriter, BIG!, String(reply));
   else if (reply instanceof Status) writeText(byteWriter, STATUS!, reply.status);
   else if (reply instanceof Failure) writeText(byteWriter, FAILURE!, reply.error);
-  else {
+  else if (reply instanceof TypedReply) {
+    byteWriter.u8(TYPED!);
+    byteWriter.u8(reply.type.charCodeAt(0));
+    writeReply(byteWriter, reply.content);
+  } else {
     byteWriter.u8(ARRAY!);
     byteWriter.varint(reply.length);
     for (const each of reply) writeReply(byteWriter, each);
@@ -95,6 +100,8 @@ const readReply = (reader: ByteReader): Reply => {
       return BigInt(reader.text());
     case ARRAY:
       return readList(reader, readReply);
+    case TYPED:
+      return new TypedReply(String.fromCharCode(reader.u8()) as ReplyType, readReply(reader) as TypedReply['content']);
     default:
       throw new Error(`unknown reply tag ${tag}`);
   }

@@ -2,7 +2,7 @@
  * The reply to a command. Keys and values are bytes, held as latin1 strings with one char per byte. Such strings are immutable and
  * hashable, take a third of the size of a small Buffer, and do not pin a network frame in memory.
  */
-export type Reply = null | string | number | bigint | Status | Failure | readonly Reply[];
+export type Reply = null | string | number | bigint | Status | Failure | TypedReply | readonly Reply[];
 
 /** The arguments of a command, as latin1 strings. */
 export type Words = readonly string[];
@@ -15,6 +15,17 @@ export class Status {
 /** A RESP error: a code in capitals, followed by a human-readable message. */
 export class Failure {
   constructor(readonly error: string) {}
+}
+
+/** The RESP3 types that a script can return, by their first byte: double, big number, verbatim string, map and set. */
+export type ReplyType = ',' | '(' | '=' | '%' | '~';
+
+/** A script's reply of a RESP3 type. The content of a map alternates keys and values, and that of a verbatim string starts like `txt:`. */
+export class TypedReply {
+  constructor(
+    readonly type: ReplyType,
+    readonly content: string | readonly Reply[],
+  ) {}
 }
 
 /** The error of a script that was stopped and rolled back at a limit that Redis does not have. */
@@ -33,7 +44,8 @@ export const REPLY_TOO_LARGE = new Failure('ERR reply too large, ask for less at
 /** Estimates the size of a reply in bytes. */
 export const replyWeight = (reply: Reply): number => {
   if (typeof reply === 'string') return reply.length;
-  return Array.isArray(reply) ? reply.reduce<number>((sum, each) => sum + replyWeight(each), 0) : 8;
+  if (Array.isArray(reply)) return reply.reduce<number>((sum, each) => sum + replyWeight(each), 0);
+  return reply instanceof TypedReply ? replyWeight(reply.content) : 8;
 };
 
 /** Returns Redis's error for a wrong number of arguments, which names the command in lower case. */

@@ -150,7 +150,8 @@ const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => voi
 const execute = (call: Call, databases: Databases): Reply => {
   const { command, args, database = 0 } = call instanceof LargeValueWrite ? call.undecoded() : call;
   takeChargedSteps();
-  const reply = withRules(command.rules, () => perform(command, args, databases.at(database), databases));
+  const rules = command.rules === 3 ? databases.logRules : command.rules;
+  const reply = withRules(rules, () => perform(command, args, databases.at(database), databases));
   if (command.rules >= 2) databases.commandSteps += chargedSteps();
   return reply;
 };

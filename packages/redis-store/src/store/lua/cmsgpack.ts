@@ -1,6 +1,7 @@
 import { BOOLEAN, NUMBER, STRING, TABLE } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 import { encodeMsgpack } from './msgpack-encoding.js';
+import { OutputMeter } from './output-meter.js';
 import { MsgpackDecoder } from './transpiler/msgpack-decoder.js';
 import { Table, type Value } from './transpiler/table.js';
 
@@ -8,6 +9,9 @@ import { Table, type Value } from './transpiler/table.js';
 const MAX_DEPTH = 16;
 
 const VALUE_STEPS = 10;
+
+/** More tables than Lua's memory holds, since each takes over 32 bytes. */
+const MAX_TABLES = 400_000;
 
 /** Lua source that defines Redis's `cmsgpack` library. It is part of the prelude, the code that sets up the script sandbox. */
 export const CMSGPACK = `
@@ -21,35 +25,38 @@ const pack: HostFunction = (lua, state) => {
   const { api } = lua;
   const count = api.lua_gettop(state);
   if (count === 0) throw new LuaError("bad argument #0 to 'pack' (MessagePack pack needs input.)");
+  const output = new OutputMeter(lua);
   let text = '';
   for (let i = 1; i <= count; i++) {
     api.lua_pushvalue(state, i);
-    text += packTop(lua, state, 0);
+    text += packTop(lua, state, 0, output);
     api.lua_settop(state, -2);
   }
-  lua.pushText(state, text);
+  output.push(state, text);
   return 1;
 };
 
-const packTop = (lua: Interpreter, state: number, depth: number): string => {
+const packTop = (lua: Interpreter, state: number, depth: number, output: OutputMeter): string => {
   const { api } = lua;
   lua.spendSteps(1);
   lua.chargeLibraryWork(VALUE_STEPS);
   switch (api.lua_type(state, -1)) {
     case STRING:
-      return encodeMsgpack(lua.stringAt(state, -1));
+      return output.keep(encodeMsgpack(lua.stringAt(state, -1)));
     case NUMBER:
-      return encodeMsgpack(api.lua_tonumber(state, -1));
+      return output.keep(encodeMsgpack(api.lua_tonumber(state, -1)));
     case BOOLEAN:
-      return encodeMsgpack(api.lua_toboolean(state, -1) === 1);
+      return output.keep(encodeMsgpack(api.lua_toboolean(state, -1) === 1));
     case TABLE:
-      return depth === MAX_DEPTH || api.lua_checkstack(state, 4) === 0 ? encodeMsgpack(null) : packTable(lua, state, depth + 1);
+      return depth === MAX_DEPTH || api.lua_checkstack(state, 4) === 0
+        ? output.keep(encodeMsgpack(null))
+        : packTable(lua, state, depth + 1, output);
     default:
-      return encodeMsgpack(null);
+      return output.keep(encodeMsgpack(null));
   }
 };
 
-const packTable = (lua: Interpreter, state: number, depth: number): string => {
+const packTable = (lua: Interpreter, state: number, depth: number, output: OutputMeter): string => {
   const { api } = lua;
   const parts: string[] = [];
   const length = api.lua_objlen(state, -1);
@@ -65,20 +72,20 @@ const packTable = (lua: Interpreter, state: number, depth: number): string => {
   if (isList && count === length) {
     for (let i = 1; i <= length; i++) {
       api.lua_rawgeti(state, -1, i);
-      parts.push(packTop(lua, state, depth));
+      parts.push(packTop(lua, state, depth, output));
       api.lua_settop(state, -2);
     }
-    return encodeMsgpack({ list: length }) + parts.join('');
+    return output.keep(encodeMsgpack({ list: length })) + parts.join('');
   }
   api.lua_pushnil(state);
   while (api.lua_next(state, -2) !== 0) {
     api.lua_pushvalue(state, -2);
-    const key = packTop(lua, state, depth);
+    const key = packTop(lua, state, depth, output);
     api.lua_settop(state, -2);
-    parts.push(key, packTop(lua, state, depth));
+    parts.push(key, packTop(lua, state, depth, output));
     api.lua_settop(state, -2);
   }
-  return encodeMsgpack({ map: count }) + parts.join('');
+  return output.keep(encodeMsgpack({ map: count })) + parts.join('');
 };
 
 const fail = (message: string): never => {
@@ -118,7 +125,7 @@ const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: numb
   if (offset < 0 || limit < 0) throw new LuaError(`Invalid request to unpack with offset of ${offset} and limit of ${text.length}.`);
   if (offset > text.length) throw new LuaError(`Start offset ${offset} greater than input length ${text.length}.`);
   const isWhole = limit === 0 && offset === 0;
-  const unpacker = new MsgpackDecoder(text, fail, () => lua.chargeLibraryWork(VALUE_STEPS));
+  const unpacker = new MsgpackDecoder(text, fail, () => lua.chargeLibraryWork(VALUE_STEPS), MAX_TABLES);
   lua.spendSteps(text.length >> 4);
   unpacker.at = offset;
   api.lua_settop(state, 0);

@@ -1,4 +1,4 @@
-import { MAX_SCRIPT_STEPS, SHORT_SCRIPT_STEPS } from '../limits.js';
+import { MAX_COPIED_BYTES, MAX_SCRIPT_STEPS, SHORT_SCRIPT_STEPS } from '../limits.js';
 import { type Failure, type Reply, Status } from '../reply.js';
 import { legacyUnsupportedReason, unsupportedReason } from '../unsupported-commands.js';
 import { BIT_FUNCTIONS } from './bits.js';
@@ -81,7 +81,7 @@ export const THIRD_EDITION: Edition = {
   ...SECOND_EDITION,
   prelude: preludeWith(`${PRELUDE_EXTENSION}${CMSGPACK}`),
   functions: { ...SECOND_EDITION.functions, ...CMSGPACK_FUNCTIONS },
-  texts: { way: 'in place', most: 32 << 20 },
+  texts: { way: 'in place', most: MAX_COPIED_BYTES },
   rollsBackOnOutOfMemory: true,
   steps: MAX_SCRIPT_STEPS,
   isTranspiled: true,

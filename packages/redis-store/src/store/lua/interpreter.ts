@@ -12,6 +12,12 @@ const LUA_MASKCOUNT = 8;
  */
 const HEAP_MARGIN_BYTES = 80 << 10;
 
+/** Size in bytes of the sandbox's whole memory, which includes the C stack. */
+export const MEMORY_BYTES = 16 << 20;
+
+/** Offset in bytes of the stack pointer in a `lua_State`, and the size of a value on that stack. */
+const [TOP_OFFSET_BYTES, VALUE_BYTES] = [8, 16];
+
 /** Size in bytes of the scratch buffer through which short strings are copied into Lua. */
 const SCRATCH_BYTES = 4 << 10;
 
@@ -31,6 +37,9 @@ export type HostFunction = (lua: Interpreter, state: number) => number;
 /** Thrown when a script exceeds its step budget. Lua code cannot catch it. */
 export class OutOfSteps extends Error {}
 
+/** Thrown when one call into JavaScript copies more than `StringSettings.most` bytes out of Lua. */
+export class CopyLimitExceeded extends OutOfSteps {}
+
 /** An error that Lua code can catch. It is raised as a message prefixed with the source line, or as a Redis error table. */
 export class LuaError extends Error {
   constructor(
@@ -49,7 +58,7 @@ export interface StringSettings {
    */
   readonly way: 'in blocks' | 'in place';
   /**
-   * Max bytes of strings that one call from Lua into JavaScript may copy out of Lua; beyond it the script fails with `OutOfSteps`. Lua's
+   * Max bytes of strings that one call from Lua into JavaScript may copy out of Lua; beyond it the script is stopped. Lua's
    * memory size does not bound this, because many tables can refer to one string.
    */
   readonly most: number;
@@ -277,6 +286,17 @@ export class Interpreter {
     return this.#subject.stringAt;
   }
 
+  /** Returns the address of the table on top of the stack. Unlike `lua_topointer`, this does not count as work of the script. */
+  topAddress(state: number): number {
+    return this.#bytes.readUInt32LE(this.#bytes.readUInt32LE(state + TOP_OFFSET_BYTES) - VALUE_BYTES);
+  }
+
+  /** Fails as `pushText` would for a text of `length` bytes, which must exceed `MEMORY_BYTES`. */
+  failToPush(length: number): never {
+    this.#allocate(0, 0, length + 1);
+    throw new LuaError('not enough memory');
+  }
+
   /** Returns the number at `index`, or `fallback` if the value is not a number. */
   numberOr(state: number, index: number, fallback: number): number {
     return this.api.lua_type(state, index) === NUMBER ? this.api.lua_tonumber(state, index) : fallback;
@@ -284,7 +304,7 @@ export class Interpreter {
 
   #read(start: number, end: number): string {
     this.#copiedBytes += end - start;
-    if (this.#copiedBytes > this.stringSettings.most) throw new OutOfSteps();
+    if (this.#copiedBytes > this.stringSettings.most) throw new CopyLimitExceeded();
     this.chargeLibraryWork((end - start) >> 3);
     return this.#bytes.toString('latin1', start, end);
   }

@@ -1,5 +1,7 @@
+import { hasRulesOf } from '../behaviour-version.js';
 import { BOOLEAN, NUMBER, POINTER, SECOND_UPVALUE, STRING, TABLE } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
+import { OutputMeter } from './output-meter.js';
 import { FORMAT_STEPS, numberText } from './value-conversion.js';
 
 /** Max nesting depth, as in Redis's cjson. */
@@ -83,7 +85,8 @@ export const encode: HostFunction = (lua, state) => encodeBy(lua, state, DEFAULT
 
 const encodeBy = (lua: Interpreter, state: number, settings: JsonSettings): number => {
   lua.api.lua_settop(state, 1);
-  lua.pushText(state, encodeTop(lua, state, 0, settings));
+  const output = new OutputMeter(lua);
+  output.push(state, encodeTop(lua, state, 0, settings, output));
   return 1;
 };
 
@@ -104,6 +107,12 @@ const setting = ({ api }: Interpreter, state: number, index: number): number | b
   return value;
 };
 
+/** Returns a configured nesting depth. Beyond `MAX_DEPTH`, the size of each replica's stack would decide the result. */
+const depthSetting = (lua: Interpreter, state: number, index: number): number => {
+  const depth = setting(lua, state, index) as number;
+  return hasRulesOf(4) ? Math.min(depth, MAX_DEPTH) : depth;
+};
+
 const requireOneArgument = ({ api }: Interpreter, state: number, name: string): void => {
   if (api.lua_gettop(state) !== 1) throw new LuaError(`bad argument #1 to '${name}' (expected 1 argument)`);
 };
@@ -111,35 +120,37 @@ const requireOneArgument = ({ api }: Interpreter, state: number, name: string): 
 /** Implements `cjson.decode` for sandbox versions in which scripts can configure `cjson`, using the instance's current nesting limit. */
 export const read: HostFunction = (lua, state) => {
   requireOneArgument(lua, state, 'decode');
-  return decodeTo(lua, state, setting(lua, state, 7) as number);
+  return decodeTo(lua, state, depthSetting(lua, state, 7));
 };
 
 /** Implements `encode` for a configurable `cjson` instance, using that instance's current settings. */
 export const write: HostFunction = (lua, state) => {
   requireOneArgument(lua, state, 'encode');
-  const [depth, digits, convert, ratio, safe, odd] = [1, 2, 3, 4, 5, 6].map((index) => setting(lua, state, index));
+  const depth = depthSetting(lua, state, 1);
+  const [digits, convert, ratio, safe, odd] = [2, 3, 4, 5, 6].map((index) => setting(lua, state, index));
   return encodeBy(lua, state, { depth, digits, sparse: { convert, ratio, safe }, odd } as JsonSettings);
 };
 
-const encodeTop = (lua: Interpreter, state: number, depth: number, settings: JsonSettings): string => {
+const encodeTop = (lua: Interpreter, state: number, depth: number, settings: JsonSettings, output: OutputMeter): string => {
   const { api } = lua;
   lua.spendSteps(1);
   lua.chargeLibraryWork(VALUE_STEPS);
   switch (api.lua_type(state, -1)) {
     case STRING:
-      return quotedTop(lua, state);
+      return output.keep(quotedTop(lua, state));
     case NUMBER:
-      return numberIn(lua, state, settings);
+      return output.keep(numberIn(lua, state, settings));
     case BOOLEAN:
-      return api.lua_toboolean(state, -1) === 1 ? 'true' : 'false';
+      return output.keep(api.lua_toboolean(state, -1) === 1 ? 'true' : 'false');
     case POINTER:
     case 0:
-      return 'null';
+      return output.keep('null');
     case TABLE: {
       if (depth >= settings.depth || api.lua_checkstack(state, 4) === 0)
         throw new LuaError(`Cannot serialise, excessive depth (${settings.depth + 1})`);
-      const json = encodeTable(lua, state, depth + 1, settings);
-      lua.chargeLibraryWork(json.length >> 6);
+      const start = output.length;
+      const json = encodeTable(lua, state, depth + 1, settings, output);
+      lua.chargeLibraryWork(output.lengthSince(start) >> 6);
       return json;
     }
     default:
@@ -158,27 +169,32 @@ const numberIn = (lua: Interpreter, state: number, { digits, odd }: JsonSettings
   return odd === 'null' ? odd : numberText(value);
 };
 
-const encodeTable = (lua: Interpreter, state: number, depth: number, settings: JsonSettings): string => {
+const encodeTable = (lua: Interpreter, state: number, depth: number, settings: JsonSettings, output: OutputMeter): string => {
   const { api } = lua;
   const length = arrayLength(lua, state, settings.sparse);
   const parts: string[] = [];
+  let count = 0;
+  const add = (part: string): void => {
+    if (count++ > 0) output.keep(',');
+    if (part !== '') parts.push(part);
+  };
   if (length > 0) {
     for (let i = 1; i <= length; i++) {
       api.lua_rawgeti(state, -1, i);
-      parts.push(encodeTop(lua, state, depth, settings));
+      add(encodeTop(lua, state, depth, settings, output));
       api.lua_settop(state, -2);
     }
-    return `[${parts.join(',')}]`;
+    return output.keep('[') + parts.join(',') + output.keep(']');
   }
   api.lua_pushnil(state);
   while (api.lua_next(state, -2) !== 0) {
-    const value = encodeTop(lua, state, depth, settings);
+    const value = encodeTop(lua, state, depth, settings, output);
     api.lua_settop(state, -2);
     const type = api.lua_type(state, -1);
     if (type !== STRING && type !== NUMBER) throw new LuaError('Cannot serialise table: table key must be a number or string');
-    parts.push(`${quotedTop(lua, state)}:${value}`);
+    add(output.keep(`${quotedTop(lua, state)}:`) + value);
   }
-  return `{${parts.join(',')}}`;
+  return output.keep('{') + parts.join(',') + output.keep('}');
 };
 
 /**

@@ -1,23 +1,25 @@
-import { hasLegacyRules } from '../behaviour-version.js';
+import { hasLegacyRules, hasRulesOf } from '../behaviour-version.js';
 import { acceptsArgumentCount, perform, type StoreCommand } from '../command-definition.js';
 import type { Databases } from '../databases.js';
 import { parseDatabase } from '../key-commands.js';
 import type { Keyspace } from '../keyspace.js';
-import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
+import { MAX_COPIED_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { LruCache } from '../lru-cache.js';
 import { AllocationLimitExceeded } from '../memory/allocation-limit.js';
 import { growthPolicyOf, isGrowing, OUT_OF_MEMORY } from '../memory/noeviction.js';
-import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure, VALUE_TOO_LARGE } from '../reply.js';
+import { Failure, OK, REPLY_TOO_LARGE, type Reply, ScriptLimitFailure, VALUE_TOO_LARGE } from '../reply.js';
 import { SHA1_STEPS, sha1 } from '../script-cache.js';
 import { GLOBALS_INDEX, NUMBER, STRING } from './c-api.js';
 import { chargedCommand } from './command-cost.js';
 import type { Edition } from './environment-versions.js';
-import { type HostFunction, Interpreter, LuaError, type MemoryImage, OutOfSteps } from './interpreter.js';
+import { CopyLimitExceeded, type HostFunction, Interpreter, LuaError, type MemoryImage, OutOfSteps } from './interpreter.js';
 import { decode, encode } from './json.js';
+import { ReplyLimitExceeded } from './reply-meter.js';
+import { ReplyReader } from './reply-reader.js';
 import { STRING_FUNCTIONS } from './string-functions.js';
 import { Bailout } from './transpiler/bailout.js';
 import { type TranspiledScript, TranspiledScripts } from './transpiler/transpiled-scripts.js';
-import { argumentText, field, pushReply, topAsReply } from './value-conversion.js';
+import { argumentText, field, pushReply } from './value-conversion.js';
 
 export interface Script {
   readonly source: string;
@@ -55,6 +57,9 @@ const ERROR_HANDLER_INDEX = 1;
 const tooLong = (steps: number): ScriptLimitFailure =>
   new ScriptLimitFailure(`ERR the script took more than ${steps} steps, with those before it in its transaction; nothing happened`);
 const TOO_LARGE = new ScriptLimitFailure('ERR the script and its arguments need more than the 12 MiB that a script has; nothing happened');
+const COPIES_TOO_MUCH = new ScriptLimitFailure(
+  `ERR the script passed more than ${MAX_COPIED_BYTES >> 20} MiB of strings to one command or function; nothing happened`,
+);
 
 const WRONG_ARITY = new Failure('ERR Wrong number of args calling Redis command from script');
 const NOT_IN_SCRIPTS = new Failure('ERR This Redis command is not allowed from script');
@@ -120,22 +125,21 @@ export class ScriptRunner {
     const databases = this.#databases;
     const database = this.#keys;
     return databases.runWithUndo((undo) => {
-      let reply: Reply;
       try {
         // Consume the random number with which the interpreter would seed `math.random`, so that commands get the same numbers on both
         // paths.
         databases.nextRandom();
-        reply = this.#transpiled.run(transpiled, keys, args, this.#stepsLeft);
+        const reply = this.#transpiled.run(transpiled, keys, args, this.#stepsLeft);
         databases.scriptSteps += this.#transpiled.spent;
+        return reply;
       } catch (error) {
         undo();
         this.#keys = database;
         if (error instanceof Bailout) return undefined;
-        throw error;
+        if (!(error instanceof ReplyLimitExceeded)) throw error;
+        databases.scriptSteps += this.#transpiled.spent;
+        return error.reply;
       }
-      if (replyWeight(reply) <= MAX_REPLY_BYTES) return reply;
-      undo();
-      return REPLY_TOO_LARGE;
     });
   }
 
@@ -143,24 +147,27 @@ export class ScriptRunner {
     const databases = this.#databases;
     const steps = this.#stepsLeft;
     return databases.runWithUndo((undo) => {
-      let reply: Reply;
       try {
         const compiled = this.#compiled.use(script.source);
-        reply = lua.run(steps, (state) => this.#execute(state, script, compiled !== undefined), compiled);
+        const reply = lua.run(steps, (state) => this.#execute(state, script, compiled !== undefined), compiled);
         if (reply instanceof Failure && this.#isOutOfMemory) throw new RangeError('not enough memory');
+        return reply;
       } catch (error) {
         if (error instanceof AllocationLimitExceeded) throw error;
         if (error instanceof LuaError && !this.#isOutOfMemory) return new Failure(`ERR ${error.message}`);
-        // Apart from the step limit, only a lack of memory can abort Lua outside a `pcall`.
-        reply = error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
         undo();
+        return this.#limitFailureOf(error);
       } finally {
         databases.scriptSteps += steps - lua.stepsLeft;
       }
-      if (replyWeight(reply) <= MAX_REPLY_BYTES) return reply;
-      undo();
-      return REPLY_TOO_LARGE;
     });
+  }
+
+  /** Returns the reply for an error that has aborted Lua. Apart from the explicit limits, only a lack of memory can do that. */
+  #limitFailureOf(error: unknown): Failure {
+    if (error instanceof ReplyLimitExceeded) return error.reply;
+    if (error instanceof CopyLimitExceeded && hasRulesOf(4)) return COPIES_TOO_MUCH;
+    return error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
   }
 
   /** Compiles a script without running it. Returns the error, or undefined if the script is valid. */
@@ -172,7 +179,7 @@ export class ScriptRunner {
     try {
       return lua.run(steps, (state) => this.#load(state, source));
     } catch (error) {
-      return error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
+      return this.#limitFailureOf(error);
     } finally {
       databases.scriptSteps += steps - lua.stepsLeft;
     }
@@ -213,7 +220,7 @@ export class ScriptRunner {
       lua.api.lua_rawset(state, GLOBALS_INDEX);
     }
     if (this.edition.seeded) this.#seedRandom(lua, state);
-    if (lua.api.lua_pcall(state, 0, 1, ERROR_HANDLER_INDEX) === 0) return topAsReply(lua, state);
+    if (lua.api.lua_pcall(state, 0, 1, ERROR_HANDLER_INDEX) === 0) return new ReplyReader(lua, state).read();
     if (lua.api.lua_type(state, -1) === STRING) return new Failure(`ERR ${lua.stringAt(state, -1)}`);
     const [error, where] = [field(lua, state, 'err'), field(lua, state, 'where')];
     return new Failure(`${error ?? 'ERR unknown error'} script: ${sha1(source)}, on ${where ?? '?'}.`);
@@ -256,7 +263,8 @@ export class ScriptRunner {
       const word = type === NUMBER ? argumentText(lua.api.lua_tonumber(state, i)) : lua.stringAt(state, i);
       bytes += word.length;
       if (word.length > MAX_VALUE_BYTES) reply = VALUE_TOO_LARGE;
-      words.push(word);
+      // Only the first two versions of the sandbox can copy more, and they lack the steps to run such a command.
+      if (bytes <= MAX_COPIED_BYTES) words.push(word);
     }
     const spend = (steps: number): void => lua.spendSteps(steps);
     return chargedCommand(bytes, spend, () => reply ?? this.#performCommand(words.shift(), words));

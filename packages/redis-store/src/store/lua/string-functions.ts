@@ -2,6 +2,7 @@ import { hasLegacyRules } from '../behaviour-version.js';
 import { FUNCTION, NIL, NUMBER, STRING, TABLE } from './c-api.js';
 import { toInt, toPosition } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
+import { OutputMeter } from './output-meter.js';
 import { findPlain, PatternError, PatternMatcher } from './pattern-matcher.js';
 
 /** Matches the characters that are special in a Lua pattern. */
@@ -96,34 +97,58 @@ const gsub: HostFunction = withPatternErrors((lua, state) => {
   const maxReplacements = integerAt(lua, state, 4, toInt, Number.POSITIVE_INFINITY);
   const anchored = pattern.startsWith('^');
   const matcher = new PatternMatcher(text, pattern, (steps) => lua.spendSteps(steps));
-  let [result, count, at] = ['', 0, 0];
+  const output = new OutputMeter(lua);
+  const parts: string[] = [];
+  const add = (part: string): void => {
+    if (output.keep(part) !== '') parts.push(part);
+  };
+  let [count, at, copied] = [0, 0, 0];
   while (count < maxReplacements) {
     const end = matcher.matchAt(at, anchored ? 1 : 0);
     if (end >= 0) {
       count++;
-      result += replacement(lua, state, type, text.slice(at, end), matcher.captures(at, end, true));
+      add(text.slice(copied, at));
+      copied = end;
+      const [match, captures] = [text.slice(at, end), matcher.captures(at, end, true)];
+      if (type === STRING || type === NUMBER) expand(lua, lua.stringAt(state, 3), match, captures, add);
+      else add(lookUp(lua, state, type, match, captures));
+      const length = output.lengthSince(0);
       lua.chargeLibraryWork(MATCH_STEPS);
-      if (hasLegacyRules()) lua.spendSteps(result.length >> 16);
+      if (hasLegacyRules()) lua.spendSteps(length >> 16);
     }
     if (end > at) at = end;
-    else if (at < text.length) result += text[at++];
-    else break;
+    else if (at++ >= text.length) break;
     if (anchored) break;
   }
-  return pushAll(lua, state, [result + text.slice(at), count]);
+  add(text.slice(copied));
+  lua.api.lua_checkstack(state, 4);
+  output.push(state, parts.join(''));
+  lua.api.lua_pushnumber(state, count);
+  return 2;
 });
 
-const replacement = (lua: Interpreter, state: number, type: number, match: string, captures: readonly (string | number)[]): string => {
+type Captures = readonly (string | number)[];
+
+/** Passes the parts of a replacement string to `add`, with the captures in place of `%0` to `%9`. */
+const expand = (lua: Interpreter, template: string, match: string, captures: Captures, add: (part: string) => void): void => {
+  let copied = 0;
+  for (let at = template.indexOf('%'); at >= 0; at = template.indexOf('%', copied)) {
+    add(template.slice(copied, at));
+    copied = at + 2;
+    lua.chargeLibraryWork(ESCAPE_STEPS);
+    const char = template.charAt(at + 1);
+    const isCapture = char >= '0' && char <= '9';
+    const part = !isCapture ? char : char === '0' ? match : captures[Number(char) - 1]?.toString();
+    if (part === undefined) throw new LuaError('invalid capture index');
+    if (isCapture) lua.chargeLibraryWork(part.length >> 1);
+    add(part);
+  }
+  add(template.slice(copied));
+};
+
+/** Returns the replacement that a function or a table gives for a match. */
+const lookUp = (lua: Interpreter, state: number, type: number, match: string, captures: Captures): string => {
   const { api } = lua;
-  if (type === STRING || type === NUMBER)
-    return lua.stringAt(state, 3).replace(/%([\s\S])?/g, (_, char?: string) => {
-      lua.chargeLibraryWork(ESCAPE_STEPS);
-      if (char === undefined || !/[0-9]/.test(char)) return char ?? '';
-      const capture = char === '0' ? match : captures[Number(char) - 1];
-      if (capture === undefined) throw new LuaError('invalid capture index');
-      lua.chargeLibraryWork(String(capture).length >> 1);
-      return String(capture);
-    });
   api.lua_pushvalue(state, 3);
   if (type === FUNCTION) api.lua_call(state, pushAll(lua, state, captures), 1);
   else {

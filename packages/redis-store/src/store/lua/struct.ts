@@ -1,6 +1,7 @@
 import { hasRulesOf } from '../behaviour-version.js';
 import { toLong, toPosition, toUnsignedLong } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
+import { OutputMeter } from './output-meter.js';
 
 /** Lua source that adds Redis's `struct` library, with the sizes and the byte order of x86-64. */
 export const STRUCT = `
@@ -80,20 +81,21 @@ const decodeNumber = (text: string, { letter, size, isLittleEndian }: Field): nu
 };
 
 const pack: HostFunction = (lua, state) => {
+  const output = new OutputMeter(lua);
   let [packed, index] = ['', 1];
   // Push a nil after the arguments, so that errors report a missing argument as nil, as in Redis.
   lua.api.lua_pushnil(state);
   for (const field of fieldsOf(lua, state, 'pack')) {
     const { letter, size } = field;
-    packed += '\0'.repeat(paddingAt(packed.length, field));
-    if (letter === 'x') packed += '\0';
+    packed += output.keep('\0'.repeat(paddingAt(output.length, field)));
+    if (letter === 'x') packed += output.keep('\0');
     else if (letter === 'c' || letter === 's') {
       const text = stringAt(lua, state, ++index);
       if (text.length < size) throw badArgument(index + 1, 'pack', 'string too short');
-      packed += letter === 's' ? `${text}\0` : text.slice(0, size || undefined);
-    } else packed += encodeNumber(lua.api.luaL_checknumber(state, ++index), field);
+      packed += output.keep(letter === 's' ? `${text}\0` : text.slice(0, size || undefined));
+    } else packed += output.keep(encodeNumber(lua.api.luaL_checknumber(state, ++index), field));
   }
-  lua.pushText(state, packed);
+  output.push(state, packed);
   return 1;
 };
 

@@ -1,11 +1,8 @@
 import { hasLegacyRules } from '../behaviour-version.js';
 import { doubleText } from '../doubles.js';
-import { Failure, OK, type Reply, Status } from '../reply.js';
-import { BOOLEAN, NUMBER, STRING, TABLE } from './c-api.js';
-import { type Interpreter, LuaError } from './interpreter.js';
-
-/** Max nesting depth of tables in a reply. */
-const MAX_DEPTH = 100;
+import { Failure, OK, type Reply, Status, TypedReply } from '../reply.js';
+import { STRING } from './c-api.js';
+import type { Interpreter } from './interpreter.js';
 
 /** The cost of formatting a fractional number with `numberText`, in steps of a script's work budget. */
 export const FORMAT_STEPS = 50;
@@ -52,6 +49,7 @@ export const pushReply = (lua: Interpreter, state: number, reply: Reply): void =
   else if (typeof reply === 'number' || typeof reply === 'bigint') api.lua_pushnumber(state, Number(reply));
   else if (reply instanceof Status) pushField(lua, state, 'ok', reply.status);
   else if (reply instanceof Failure) pushField(lua, state, 'err', reply.error);
+  else if (reply instanceof TypedReply) pushReply(lua, state, reply.content);
   else {
     api.lua_createtable(state, reply.length, 0);
     for (const [i, each] of reply.entries()) {
@@ -71,36 +69,7 @@ export const field = (lua: Interpreter, state: number, name: string): string | u
   return text;
 };
 
-/** Converts the value on top of the stack to a reply: numbers are truncated to integers, and an array ends before its first nil. */
-export const topAsReply = (lua: Interpreter, state: number, depth = 0): Reply => {
-  const { api } = lua;
-  lua.spendSteps(1);
-  switch (api.lua_type(state, -1)) {
-    case STRING:
-      return lua.stringAt(state, -1);
-    case NUMBER:
-      return toInteger(api.lua_tonumber(state, -1));
-    case BOOLEAN:
-      return api.lua_toboolean(state, -1) === 1 ? 1 : null;
-    case TABLE:
-      break;
-    default:
-      return null;
-  }
-  if (depth === MAX_DEPTH || api.lua_checkstack(state, 4) === 0) throw new LuaError('reached lua stack limit');
-  const error = field(lua, state, 'err');
-  if (error !== undefined) return new Failure(error);
-  const status = field(lua, state, 'ok');
-  if (status !== undefined) return status === OK.status ? OK : new Status(status);
-  const replies: Reply[] = [];
-  for (;;) {
-    api.lua_rawgeti(state, -1, replies.length + 1);
-    const isEnd = api.lua_type(state, -1) <= 0;
-    if (!isEnd) replies.push(topAsReply(lua, state, depth + 1));
-    api.lua_settop(state, -2);
-    if (isEnd) return replies;
-  }
-};
+export const statusOf = (text: string): Status => (text === OK.status ? OK : new Status(text));
 
 /** Truncates a Lua number to a 64-bit integer reply. */
 export const toInteger = (value: number): number | bigint => {

@@ -3,15 +3,22 @@ import { Table, type Value } from './table.js';
 /** Max nesting depth of arrays and maps in MessagePack input. Deeper input is an error. */
 const MAX_DEPTH = 1_000;
 
-/** Decodes MessagePack from a latin1 string. On malformed input it calls `fail`, which must throw. */
+const OMITTED = new Table();
+
+/**
+ * Decodes MessagePack from a latin1 string. On malformed input it calls `fail`, which must throw. After the first `maxTables` tables it
+ * returns empty ones, for a caller that cannot hold that many anyway.
+ */
 export class MsgpackDecoder {
   at = 0;
   #depth = 0;
+  #tables = 0;
 
   constructor(
     private readonly text: string,
     private readonly fail: (message: string) => never,
     private readonly onValue: () => void,
+    private readonly maxTables = Number.POSITIVE_INFINITY,
   ) {}
 
   get isAtEnd(): boolean {
@@ -92,14 +99,16 @@ export class MsgpackDecoder {
 
   #list(length: number): Table {
     this.#enterContainer(length);
+    const isKept = ++this.#tables <= this.maxTables;
     const items: Value[] = [];
     for (let i = 0; i < length; i++) items.push(this.next());
     this.#depth--;
-    return Table.of(items);
+    return isKept ? Table.of(items) : OMITTED;
   }
 
   #map(length: number): Table {
     this.#enterContainer(length);
+    const isKept = ++this.#tables <= this.maxTables;
     const map = new Table([], length);
     for (let i = 0; i < length; i++) {
       const key = this.next();
@@ -108,7 +117,7 @@ export class MsgpackDecoder {
       map.set(key, this.next());
     }
     this.#depth--;
-    return map;
+    return isKept ? map : OMITTED;
   }
 
   /** Enters an array or map. Its declared length is untrusted, so it is checked against the input: each element takes at least one byte. */

@@ -1,8 +1,12 @@
-import { MAX_VALUE_BYTES } from '../../limits.js';
+import { compileFunction } from 'node:vm';
+import { hasRulesOf } from '../../behaviour-version.js';
+import { doubleText } from '../../doubles.js';
+import { MAX_COPIED_BYTES, MAX_VALUE_BYTES } from '../../limits.js';
 import { LruCache } from '../../lru-cache.js';
-import { Failure, OK, type Reply, replyWeight, Status } from '../../reply.js';
+import { Failure, type Reply, replyWeight, Status, TypedReply } from '../../reply.js';
 import { chargedCommand } from '../command-cost.js';
-import { argumentText, toInteger } from '../value-conversion.js';
+import { ReplyMeter } from '../reply-meter.js';
+import { argumentText, statusOf, toInteger } from '../value-conversion.js';
 import { Bailout, bailOut } from './bailout.js';
 import { Budget } from './budget.js';
 import { type Library, libraryWith, replyOf } from './library.js';
@@ -15,6 +19,9 @@ const MAX_CACHED_SOURCE_CHARS = 8 << 20;
 
 /** Max nesting depth of the tables that a transpiled script returns. Beyond it the script falls back to the Lua interpreter. */
 const MAX_DEPTH = 50;
+
+/** The fields that select a RESP3 type which only the interpreter converts. */
+const RARE_TYPES = ['big_number', 'verbatim_string', 'map', 'set'];
 
 /** A script compiled to a JavaScript function of `KEYS` and `ARGV`. */
 export type TranspiledScript = (keys: Table, args: Table) => CallResult;
@@ -51,18 +58,22 @@ export class TranspiledScripts {
     const cached = this.#translated.use(source);
     if (cached !== undefined) return cached ?? undefined;
     const body = Translator.translate(source, this.#library, Object.keys(this.#operations));
+    // Unlike `new Function`, this also works under `--disallow-code-generation-from-strings`.
     const translated =
-      body === undefined ? undefined : (new Function('lua', 'library', body)(this.#operations, this.#library) as TranspiledScript);
+      body === undefined ? undefined : (compileFunction(body, ['lua', 'library'])(this.#operations, this.#library) as TranspiledScript);
     this.#translated.insert(source, translated ?? null);
     return translated;
   }
 
-  /** Runs a transpiled script with at most `steps` steps. Throws `Bailout` if the interpreter must run it instead. */
+  /** Runs a transpiled script with at most `steps` steps. Throws `Bailout` if the interpreter must run it instead, or `ReplyLimitExceeded`. */
   run(script: TranspiledScript, keys: readonly string[], args: readonly string[], steps: number): Reply {
     this.#budget.reset(steps);
     try {
       const returned = script(new Table(keys.slice()), new Table(args.slice()));
-      return this.#replyFrom(Array.isArray(returned) ? returned[0] : (returned as Value), 0);
+      const meter = new ReplyMeter();
+      const reply = this.#replyFrom(Array.isArray(returned) ? returned[0] : (returned as Value), 0, meter);
+      meter.finish();
+      return reply;
     } catch (error) {
       // A `TypeError` means that the script called a value that is not a function.
       throw error instanceof TypeError ? new Bailout() : error;
@@ -79,26 +90,35 @@ export class TranspiledScripts {
       bytes += text.length;
       words[i] = text;
     }
+    // Many arguments can refer to one string. The interpreter enforces the limit on their total.
+    if (bytes > MAX_COPIED_BYTES && hasRulesOf(4)) bailOut();
     const reply = chargedCommand(bytes, this.#spend, () => this.perform(words.shift() as string | undefined, words as string[]));
     this.#budget.allocate(replyWeight(reply));
     return reply;
   }
 
   /** Converts a Lua value to a reply: numbers are truncated to integers, and an array ends before its first nil. */
-  #replyFrom(value: Value, depth: number): Reply {
+  #replyFrom(value: Value, depth: number, meter: ReplyMeter): Reply {
     // Charge the script for every value that is converted, because a small result can refer to the same table many times and expand into a
     // huge reply.
     this.#budget.spendSteps(10);
-    if (typeof value === 'string') return value;
-    if (typeof value === 'number') return toInteger(value);
-    if (typeof value === 'boolean') return value ? 1 : null;
-    if (!(value instanceof Table)) return value === undefined || value === NULL ? null : bailOut();
+    if (typeof value === 'string') return meter.text(value);
+    if (typeof value === 'number') return meter.scalar(toInteger(value));
+    if (typeof value === 'boolean') return meter.scalar(value ? 1 : null);
+    if (!(value instanceof Table)) return value === undefined || value === NULL ? meter.scalar(null) : bailOut();
     if (depth === MAX_DEPTH) bailOut();
     const [error, status] = [value.get('err'), value.get('ok')];
-    if (typeof error === 'string') return new Failure(error);
-    if (typeof status === 'string') return status === OK.status ? OK : new Status(status);
+    if (typeof error === 'string') return new Failure(meter.status(error));
+    if (typeof status === 'string') return statusOf(meter.status(status));
+    if (hasRulesOf(4)) {
+      const double = value.get('double');
+      if (typeof double === 'number') return new TypedReply(',', meter.text(doubleText(checkFormattable(double))));
+      for (const name of RARE_TYPES) if (value.get(name) !== undefined) bailOut();
+    }
+    meter.container();
     const replies: Reply[] = [];
-    for (let next = value.get(1); next !== undefined; next = value.get(replies.length + 1)) replies.push(this.#replyFrom(next, depth + 1));
+    for (let next = value.get(1); next !== undefined; next = value.get(replies.length + 1))
+      replies.push(this.#replyFrom(next, depth + 1, meter));
     return replies;
   }
 }
@@ -108,5 +128,6 @@ const valueFrom = (reply: Reply): Value => {
   if (reply === null) return false;
   if (typeof reply === 'bigint') return Number(reply);
   if (reply instanceof Status) return replyOf('ok', reply.status);
+  if (reply instanceof TypedReply) return valueFrom(reply.content);
   return reply instanceof Failure ? replyOf('err', reply.error) : new Table(reply.map(valueFrom));
 };
