@@ -7,7 +7,7 @@ const REWORDINGS: readonly (readonly [string | RegExp, string])[] = [
     'Allowed are all data: numbers, texts, dates, bigints, Map, Set, typed arrays, and arrays and objects of these. Answer what says the same, such as the message of an error',
     'A result may contain numbers, strings, dates, bigints, Map, Set, typed arrays, and arrays and objects of these. Return an equivalent, such as the message of an error',
   ],
-  ['the result is too large to be told', 'the result is too large to send'],
+  ['the result is too large to be told', "the result is too large to send: it exceeds the protocol's option resultBytes"],
   ['; what it threw is in the log of each node that executed it', '. Each node that executed it has logged the error'],
 ];
 

@@ -11,8 +11,10 @@ export type EncodedValue = string;
 
 /** Max encoded size of an actor's state, of the arguments of a call or message, and of a result. */
 export const MAX_VALUE_BYTES = 128 * 1024;
-/** Size at which encoding is abandoned, so that a huge sparse array cannot block the node. Below it, errors report the exact size. */
-const MAX_ENCODED_BYTES = 64 * 1024 * 1024;
+/** Size at which encoding is abandoned. Below it, errors report the exact size. */
+const MAX_ENCODED_BYTES = 16 * MAX_VALUE_BYTES;
+/** Max size of a value in which holes count, and a shared object counts at each occurrence. */
+const MAX_EXPANDED_BYTES = 64 * 1024 * 1024;
 const MAX_JSON_DEPTH = 64;
 const LOSSLESS_PREFIX = '~';
 
@@ -48,22 +50,25 @@ export const encodeValue = (
   if (hint.isJson || (minJsonSize(value, 0) <= MAX_ENCODED_BYTES && !(typeof value === 'object' && hint.mayShare && sharesObjects(value))))
     return checkSize(subject, JSON.stringify(value), maxBytes);
   try {
-    return checkSize(subject, encodeLosslessly(subject, value), maxBytes);
+    return checkSize(subject, encodeLosslessly(subject, value, maxBytes), maxBytes);
   } catch (thrown) {
     // Errors are rare in data, so they are looked for only after it has been refused.
     const plain = thrown instanceof RefusedError && thrown.code === 'NOT_PLAIN_DATA' ? withPlainErrors(value, new Map(), 0) : value;
     if (plain === value) throw thrown;
-    return checkSize(subject, encodeLosslessly(subject, plain), maxBytes);
+    return checkSize(subject, encodeLosslessly(subject, plain, maxBytes), maxBytes);
   }
 };
 
-const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown): EncodedValue => {
-  const { copy, isData } = copyWithoutViews(value);
+const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown, maxBytes: number): EncodedValue => {
+  const abandoned = (bytes: number): Error => tooLargeError(subject, `more than ${bytes}`, Math.min(maxBytes, MAX_VALUE_BYTES));
+  const { copy, isData, isOversized } = copyWithoutViews(value, MAX_ENCODED_BYTES);
+  if (isOversized) throw abandoned(MAX_ENCODED_BYTES);
   let bytes: Uint8Array;
   try {
-    bytes = CODECS[subject].encode(isData ? copy : value, MAX_ENCODED_BYTES);
+    bytes = CODECS[subject].encode(isData ? copy : value, MAX_EXPANDED_BYTES);
   } catch (thrown) {
-    throw thrown instanceof RefusedError ? markPermanent(thrown) : thrown;
+    if (!(thrown instanceof RefusedError)) throw thrown;
+    throw thrown.code === 'TOO_LARGE' ? abandoned(MAX_EXPANDED_BYTES) : markPermanent(thrown);
   }
   const problem = isData ? undefined : findFunctionOrInstance(value, new Set());
   if (problem === undefined) return LOSSLESS_PREFIX + bytes.toBase64();
@@ -91,10 +96,16 @@ const withPlainErrors = (value: unknown, seen: Map<unknown, unknown>, depth: num
 export const checkSize = (subject: string, encoded: EncodedValue, maxBytes: number): EncodedValue => {
   // A character of JSON or base64 needs at most three bytes, so most values need no exact count.
   if (3 * encoded.length + 2 <= maxBytes || encodedSize(encoded) <= maxBytes) return encoded;
-  const problem = `${subject} of ${encodedSize(encoded)} bytes, but the limit is ${maxBytes}`;
-  const error = new RefusedError('TOO_LARGE', `${problem}. Spread the data over more actors`);
+  throw tooLargeError(subject, String(encodedSize(encoded)), maxBytes);
+};
+
+const tooLargeError = (subject: string, size: string, maxBytes: number): RefusedError => {
+  const error = new RefusedError(
+    'TOO_LARGE',
+    `${subject} of ${size} bytes, but the limit is ${maxBytes}. Spread the data over more actors`,
+  );
   // Another turn may shrink a state before the next attempt.
-  throw subject === 'state' ? error : markPermanent(error);
+  return subject === 'state' ? error : markPermanent(error);
 };
 
 export const isLossless = (encoded: EncodedValue): boolean => encoded[0] === LOSSLESS_PREFIX;

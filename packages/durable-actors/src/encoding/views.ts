@@ -18,40 +18,51 @@ export const setOwn = (object: object, key: PropertyKey, value: unknown): void =
 
 /**
  * Copies data, so that it contains no views, and objects that it shares stay shared. `isData` is false if it has a function or a class
- * instance. These and binary data are not copied.
+ * instance. These and binary data are not copied. The copy is abandoned if it `isOversized`: if its items, characters and bytes exceed `maxSize`.
  */
-export const copyWithoutViews = <Value>(root: Value): { copy: Value; isData: boolean; hasViews: boolean } => {
+export const copyWithoutViews = <Value>(
+  root: Value,
+  maxSize = Number.POSITIVE_INFINITY,
+): { copy: Value; isData: boolean; hasViews: boolean; isOversized: boolean } => {
   const copies = new Map<object, object>();
   let isData = true;
   let hasViews = false;
+  let room = maxSize;
   const visit = (given: unknown, depth: number): unknown => {
+    room -= typeof given === 'string' ? 1 + given.length : 1;
     if (typeof given === 'function') isData = false;
-    if (typeof given !== 'object' || given === null) return given;
+    if (typeof given !== 'object' || given === null || room < 0) return given;
     const value = targetOf(given) ?? given;
     hasViews ||= value !== given;
     if (copies.has(value) || depth > MAX_DEPTH) return copies.get(value) ?? value;
+    // Holes do not count. Listing the keys of a long array would take much memory.
+    if (Array.isArray(value) && value.length > room && value.slice(0, room + 1).filter(() => true).length > room) room = -1;
+    if (room < 0) return value;
     if (Array.isArray(value) || (isPlainObject(value) && !(Symbol.iterator in value))) {
       const copy = Array.isArray(value) ? new Array(value.length) : Object.getPrototypeOf(value) === null ? Object.create(null) : {};
       // Only a record with the temporary prototype is an `Object` without a constructor.
       hasViews ||= value.constructor === undefined && value instanceof Object;
       copies.set(value, copy);
-      for (const key of Object.keys(value)) setOwn(copy, key, visit((value as Record<string, unknown>)[key], depth + 1));
+      for (const key of Object.keys(value)) if (room >= 0) setOwn(copy, key, visit((value as Record<string, unknown>)[key], depth + 1));
       return copy;
     }
     const local = inThisRealm(value);
     if (local instanceof Map) {
       const copy = new Map();
       copies.set(value, copy);
-      for (const [key, item] of local) copy.set(visit(key, depth + 1), visit(item, depth + 1));
+      for (const [key, item] of local) if (room >= 0) copy.set(visit(key, depth + 1), visit(item, depth + 1));
     } else if (local instanceof Set) {
       const copy = new Set();
       copies.set(value, copy);
-      for (const item of local) copy.add(visit(item, depth + 1));
+      for (const item of local) if (room >= 0) copy.add(visit(item, depth + 1));
     } else if (local instanceof Date) copies.set(value, new Date(local.getTime()));
-    else isData &&= local instanceof ArrayBuffer || ArrayBuffer.isView(value);
+    else if (local instanceof ArrayBuffer || ArrayBuffer.isView(local)) {
+      room -= local.byteLength;
+      copies.set(value, value);
+    } else isData = false;
     return copies.get(value) ?? value;
   };
-  return { copy: visit(root, 0) as Value, isData, hasViews };
+  return { copy: visit(root, 0) as Value, isData, hasViews, isOversized: room < 0 };
 };
 
 /** Returns true if an object occurs twice in the arrays and records of `value`. With `orView`, any view counts too. */

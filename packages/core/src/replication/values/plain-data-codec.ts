@@ -4,6 +4,7 @@ import { type Codec, msgpack } from '../codec.js';
 import { hiddenContents } from './adopter.js';
 import { hiddenFieldsOf } from './hidden-fields.js';
 import { encodeFromAnyRealm, inThisRealm } from './other-realms.js';
+import { MAX_NESTING_DEPTH } from './plain-copy.js';
 import { kindOf } from './plain-data.js';
 import { stepTo, stepToKey } from './property-paths.js';
 import { describeUnsendable } from './typed-array-msgpack-extension.js';
@@ -49,36 +50,53 @@ export const checkSendable = (value: unknown, subject: string, maxBytes: number 
   } catch (cause) {
     // Report a stack overflow (`RangeError`) during validation as a value that is cyclic or nested too deeply.
     if (cause instanceof RangeError)
-      throw new RefusedError('NOT_PLAIN_DATA', `${subject} contains itself, or is nested too deep. ${ALLOWED_TYPES_HINT}`, { cause });
+      throw new RefusedError(
+        'NOT_PLAIN_DATA',
+        `${subject} contains itself, or is nested more than ${MAX_NESTING_DEPTH} levels deep. ${ALLOWED_TYPES_HINT}`,
+        { cause },
+      );
     throw cause;
   }
 };
 
-/** The remaining byte budget while a value is validated. Each part counts at least one byte, and a string one per character. */
+/** The byte budget while a value is validated. Each part counts at least one byte, and a string one per character. */
 class ByteBudget {
   needsTree = false;
-  #remaining: number;
+  #consumed = 0;
   #visited: VisitedSet | undefined;
+  /** The sizes of the objects that occur more than once, so that further occurrences take constant time. */
+  #sharedSizes: Map<object, number> | undefined;
 
   constructor(
     private readonly maxBytes: number,
     private readonly subject: string,
     readonly collections: CollectionPolicy,
-  ) {
-    this.#remaining = maxBytes;
-  }
+  ) {}
 
   noteString(text: string): void {
     if (this.collections === 'exact' && !text.isWellFormed()) this.needsTree = true;
   }
 
-  noteObject(object: object): void {
-    if (this.collections === 'exact') this.needsTree ||= !(this.#visited ??= new VisitedSet()).add(object);
+  /** Records an object. Returns true if it has occurred before, and the encoding preserves that. */
+  isShared(object: object): boolean {
+    return this.collections === 'exact' && !(this.#visited ??= new VisitedSet()).add(object);
+  }
+
+  /** Counts a further occurrence of a shared object. Like `findLoss`, it overflows the stack for a cycle. */
+  countAgain(object: object): string | undefined {
+    this.needsTree = true;
+    // The tree holds a shared buffer once, and nothing expands it.
+    const size = object instanceof ArrayBuffer ? 0 : this.#sharedSizes?.get(object);
+    if (size !== undefined) return void this.consume(size);
+    const before = this.#consumed;
+    const lost = findLossInObject(object, this);
+    if (lost === undefined) (this.#sharedSizes ??= new Map()).set(object, this.#consumed - before);
+    return lost;
   }
 
   consume(bytes: number): void {
-    this.#remaining -= bytes;
-    if (this.#remaining >= 0) return;
+    this.#consumed += bytes;
+    if (this.#consumed <= this.maxBytes) return;
     throw new RefusedError(
       'TOO_LARGE',
       `${/^[aeiou]/.test(this.subject) ? 'an' : 'a'} ${this.subject} of more than ${this.maxBytes} bytes; at most ${this.maxBytes} are allowed. Nothing was sent`,
@@ -110,7 +128,8 @@ const findLoss = (value: unknown, byteBudget: ByteBudget): string | undefined =>
       if (Object.is(value, -0)) byteBudget.needsTree = true;
       return undefined;
     case 'object':
-      return value === null ? undefined : findLossInObject(value, byteBudget);
+      if (value === null) return undefined;
+      return byteBudget.isShared(value) ? byteBudget.countAgain(value) : findLossInObject(value, byteBudget);
     case 'function':
     case 'symbol':
       return ` is a ${typeof value}`;
@@ -122,7 +141,6 @@ const findLoss = (value: unknown, byteBudget: ByteBudget): string | undefined =>
 };
 
 const findLossInObject = (value: object, byteBudget: ByteBudget): string | undefined => {
-  byteBudget.noteObject(value);
   if (Array.isArray(value)) return findLossInItems(value, byteBudget);
   const kind: unknown = value.constructor;
   // Treat the value as a plain object only if it is not iterable, because the `constructor` of an iterator is also `Object`.
@@ -135,7 +153,7 @@ const findLossInObject = (value: object, byteBudget: ByteBudget): string | undef
     return undefined;
   }
   const local = inThisRealm(value);
-  if (local !== value) return findLossInObject(local, byteBudget);
+  if (local !== value) return findLoss(local, byteBudget);
   if (value instanceof Date) return undefined;
   if (value instanceof Map || value instanceof Set) {
     if (byteBudget.collections === 'exact') return findLossInCollection(value, byteBudget);
@@ -146,6 +164,7 @@ const findLossInObject = (value: object, byteBudget: ByteBudget): string | undef
   // Refuse types that would be decoded as an array, because an `apply` that expects the original type would stop every replica.
   for (const [type, name, instead] of ARRAY_LIKE_TYPES) if (value instanceof type) return ` is ${name} (send ${instead} instead)`;
   if (!(value instanceof ArrayBuffer)) return hasToJSON(value) ? undefined : findLossInInstance(value, byteBudget);
+  byteBudget.consume(value.byteLength);
   byteBudget.needsTree = true;
   return undefined;
 };
