@@ -192,7 +192,14 @@ test('authenticates with a client certificate', async () => {
   const servers = `tls://127.0.0.1:${port}`;
   const { certificate: cert, key } = await trusted.issue('node', 'client');
   await expectAccepted({ servers, tls: { ca: trusted.certificate, cert, key } });
-  await expect(startWith({ servers, tls: { ca: trusted.certificate } })).rejects.toMatchObject({ code: 'TLS_FAILED' });
+  await expect(startWith({ servers, tls: { ca: trusted.certificate } })).rejects.toMatchObject({
+    code: 'TLS_FAILED',
+    message: expect.stringMatching(/^.*requires a client certificate.*Set tls\.cert.*$/),
+  });
+  await expect(startWith({ servers, tls: { ca: trusted.certificate, cert, key, handshakeFirst: true } })).rejects.toMatchObject({
+    code: 'TLS_FAILED',
+    message: expect.stringMatching(/^.*Remove tls\.handshakeFirst.*$/),
+  });
 });
 
 test('a user without permission for the subjects fails the start with an error that names them', async () => {

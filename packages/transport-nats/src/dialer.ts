@@ -7,6 +7,7 @@ import { ConfigurationError, errorFrom, randomBelow, SynodError, systemRandom } 
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import {
   abandon,
+  isCertificateRequired,
   isConnectionLimit,
   isPlainTextReply,
   isTlsFailure,
@@ -70,10 +71,18 @@ export const permanentErrorOf = ({ server, error }: Failure): SynodError | undef
       cause: error,
     });
   if (!isTlsFailure(error)) return undefined;
-  const advice = isTlsUnavailable(error) ? ENABLE_TLS : 'Check the option tls (null selects plain text, if the server allows it)';
-  return new SynodError('TLS_FAILED', `no trusted TLS connection to the NATS server ${server}: ${error.message}. ${advice}`, {
+  return new SynodError('TLS_FAILED', `no trusted TLS connection to the NATS server ${server}: ${explainTlsFailure(error)}`, {
     cause: error,
   });
+};
+
+const explainTlsFailure = (error: Error): string => {
+  if (isCertificateRequired(error))
+    return 'it requires a client certificate that it trusts. Set tls.cert and tls.key (SYNOD_NATS_TLS_CERT, SYNOD_NATS_TLS_KEY)';
+  if (isPlainTextReply(error))
+    return 'it answered the handshake in plain text. Remove tls.handshakeFirst (SYNOD_NATS_TLS_FIRST), or give the server "handshake_first: true"';
+  const advice = isTlsUnavailable(error) ? ENABLE_TLS : 'Check the option tls (null selects plain text, if the server allows it)';
+  return `${error.message.trim()}. ${advice}`;
 };
 
 /** Returns what to do after every one of `servers` has failed. */
