@@ -46,3 +46,11 @@ describe('with daylight saving time', () => {
     expect(due('0 * * * *', '2026-03-28T23:30Z', 3)).toEqual(['03-29T00:00', '03-29T01:00', '03-29T02:00']);
   });
 });
+
+test('a schedule that is never due is refused, unlike one that is rare or has ended', () => {
+  expect(() => new CronSchedule('0 0 30 2 *', 'UTC')).toThrow(
+    expect.objectContaining({ code: 'BAD_SCHEDULE', message: expect.stringContaining('never due') }),
+  );
+  expect(new CronSchedule('0 0 29 2 *', 'UTC').next(0)).toBe(Date.UTC(1972, 1, 29));
+  expect(new CronSchedule('0 0 0 1 1 * 2020', 'UTC').next(Date.UTC(2021))).toBeUndefined();
+});

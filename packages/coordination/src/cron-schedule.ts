@@ -5,17 +5,17 @@ import { Cron } from 'croner';
 export class CronSchedule {
   readonly #cron: Cron;
 
-  /** Throws `ConfigurationError` (`BAD_SCHEDULE`) if the pattern or the time zone is invalid. */
+  /** Throws `ConfigurationError` (`BAD_SCHEDULE`) if the pattern or the time zone is invalid, or if no date matches. */
   constructor(pattern: string, timezone: string) {
     try {
       this.#cron = new Cron(pattern, { timezone, paused: true });
-      // Compute one run to validate the time zone, which the `Cron` constructor does not check.
-      this.#cron.nextRun();
+      // This also validates the time zone, which the constructor does not. A schedule that has ended was due once, and stays valid.
+      if ((this.#cron.nextRun() ?? this.#cron.nextRun(new Date(0))) === null) throw new Error('it is never due');
     } catch (thrown) {
       const cause = errorFrom(thrown);
       throw new ConfigurationError(
         'BAD_SCHEDULE',
-        `the schedule is ${JSON.stringify(pattern)} in time zone ${JSON.stringify(timezone)}: ${cause.message.replace(/\.+$/, '')}. Expected five fields, such as "0 3 * * *" for 03:00 daily, or six with seconds first`,
+        `the schedule is ${JSON.stringify(pattern)} in time zone ${JSON.stringify(timezone)}: ${cause.message.replace(/(?<!\.)\.+$/, '')}. Expected five fields, such as "0 3 * * *" for 03:00 daily, or six with seconds first`,
         { cause },
       );
     }
