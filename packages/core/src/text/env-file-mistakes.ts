@@ -13,10 +13,10 @@ export interface EnvFileMistake {
 type Rule = readonly [pattern: RegExp, problem: string];
 
 const SECRET_RULES: readonly Rule[] = [
-  [/(SYNOD_\w+|NODE_ENV)=/, 'contains another variable. Put each on a line of its own, with LF or CRLF line endings'],
+  [/(SYNOD_\w{1,64}|NODE_ENV)=/, 'contains another variable. Put each on a line of its own, with LF or CRLF line endings'],
   [/^["'`“”„‘’]/, 'has quotes, which count as part of it. Remove them: docker --env-file and kubectl --from-env-file keep quotes'],
   [/\s#|^#\s/, 'ends in a comment, which counts as part of it. Move the comment to a line of its own'],
-  [/\$\{\w+.*\}|\$\(.+\)|^\$[A-Z_]+$/, 'has a $ variable that was not expanded. Write the value in full'],
+  [/\$\{\w.{0,200}\}|\$\(.{1,200}\)|^\$[A-Z_]+$/, 'has a $ variable that was not expanded. Write the value in full'],
 ];
 const RULES: readonly Rule[] = [
   ...SECRET_RULES,
@@ -36,7 +36,9 @@ const INPUT_FILE_NAME = /_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
 export const envFileMistakes = (env: Readonly<Record<string, string | undefined>>, variables: readonly string[]): EnvFileMistake[] =>
   Object.entries(env).flatMap(([name, value = '']) => {
     // Node.js drops each CR, and other loaders keep it. A shell command, as in npm_lifecycle_script, has a space or a quote there.
-    const swallowed = value.match(/(?<=[A-Za-z\d\r/])SYNOD_\w+(?==)/g)?.find((each) => variables.includes(each) && env[each] === undefined);
+    const swallowed = value
+      .match(/(?<=[A-Za-z\d\r/])SYNOD_\w{1,64}(?==)/g)
+      ?.find((each) => variables.includes(each) && env[each] === undefined);
     if (swallowed !== undefined) {
       const message = `${swallowed}: not set, because it is part of the value of ${name}. Save the env file with LF or CRLF line endings`;
       return { name, message, mayBeIntended: false, isUnset: true };
