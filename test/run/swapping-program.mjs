@@ -1,4 +1,5 @@
 // A member or client that writes to its own durable actor until SIGTERM. Its argument is the JSON of its settings.
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startNode, swapTransport } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
@@ -20,8 +21,10 @@ const counters = durableActors({ actors: { Counter } });
 const transportOf = (name) => ({ tcp: tcpTransport, nats: natsTransport, zmq: zmqTransport })[name](options[name]);
 const add = (node, actor, amount) => node.of(counters).Counter(actor).add(amount);
 
+const MAX_WRITES = 100;
+
 const write = async (node, stopping) => {
-  while (!stopping.aborted) {
+  for (let i = 0; i < MAX_WRITES && !stopping.aborted; i++) {
     const startedAt = performance.now();
     const total = await add(node, key, 1);
     const ms = Math.round(performance.now() - startedAt);
@@ -44,12 +47,12 @@ if (self === undefined) {
   });
 } else {
   const stopping = new AbortController();
-  process.once('SIGTERM', () => stopping.abort());
+  const stopped = once(process, 'SIGTERM').then(() => stopping.abort());
   const node = await (join === undefined ? connect([counters]) : startNode({ self, name: 'synod', join }, transportOf(to), counters));
   process.once('SIGUSR2', async () => {
     const totals = await Promise.all(Array.from({ length: 40 }, (_, i) => add(node, `${i}`, 0)));
     console.log(`totals ${JSON.stringify(totals)}`);
   });
-  await write(node, stopping.signal);
+  await Promise.all([write(node, stopping.signal), stopped]);
   await node.stop();
 }

@@ -1,21 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ProcessCluster } from '../../../support/process-cluster.js';
 
 const SERVER = fileURLToPath(new URL('journal-server.mjs', import.meta.url));
 const WAIT = { timeout: 60_000, interval: 20 };
 /** The pause in ms between two writes of a caller. */
 const THINK_MS = 10;
-/** The number of writes that are acknowledged between two steps of the deploy. */
-const WRITES_PER_STEP = 30;
+/** The number of writes that are acknowledged during each step of the deploy, and again after it. */
+const WRITES_PER_STEP = 60;
 
 interface Receipt {
   readonly index: number;
   readonly entry: string;
 }
 
-test('three processes lose no acknowledged write in a rolling deploy of an edited command, with kills', async () => {
+test('three processes lose no acknowledged write in a rolling deploy of an edited command, with kills', async ({ signal }) => {
   const cluster = await ProcessCluster.open();
   const peers = cluster.ids.map((id) => `${id}=127.0.0.1:${cluster.peerPort(id)}`).join();
   const start = (id: string, amount: number) =>
@@ -29,26 +29,28 @@ test('three processes lose no acknowledged write in a rolling deploy of an edite
   const nodes = new Map(cluster.ids.map((id) => [id, start(id, 1)]));
 
   const acknowledged: Receipt[] = [];
-  let isWriting = true;
-  onTestFinished(() => void (isWriting = false));
-  const callers = [...cluster.ids, ...cluster.ids].map(async (id, caller) => {
-    for (let i = 0; isWriting; i++, await sleep(THINK_MS)) {
-      const receipt = await call<Receipt>(id, `${caller}.${i}`, 'POST');
-      if (receipt !== undefined) acknowledged.push(receipt);
-    }
-  });
-  const awaitWrites = (count = acknowledged.length + WRITES_PER_STEP) => vi.waitUntil(() => acknowledged.length >= count, WAIT);
-
-  await awaitWrites();
-  // The last step kills a node that already has the new release.
-  for (const id of [...cluster.ids, 'a']) {
+  let sent = 0;
+  const write = (count = acknowledged.length + WRITES_PER_STEP) =>
+    Promise.all(
+      [...cluster.ids, ...cluster.ids].map(async (id) => {
+        for (; acknowledged.length < count && !signal.aborted; await sleep(THINK_MS)) {
+          const receipt = await call<Receipt>(id, `${id}.${sent++}`, 'POST');
+          if (receipt !== undefined) acknowledged.push(receipt);
+        }
+      }),
+    );
+  const deploy = async (id: string): Promise<void> => {
     await nodes.get(id)?.kill();
     nodes.set(id, start(id, 2));
     await nodes.get(id)?.prints('listening');
-    await awaitWrites();
+  };
+
+  await write();
+  // The last step kills a node that already has the new release.
+  for (const id of [...cluster.ids, 'a']) {
+    await Promise.all([write(), deploy(id)]);
+    await write();
   }
-  isWriting = false;
-  await Promise.all(callers);
 
   for (const id of cluster.ids) {
     const entries = await vi.waitUntil(() => call<string[]>(id, '', 'GET'), WAIT);
