@@ -12,9 +12,9 @@ const source = (path: string): string => fileURLToPath(new URL(path, import.meta
  *
  * - `x.test.ts` (`quick`) is the only kind that `npm test` runs;
  * - `x.slow.test.ts` (`slow`, or `simulated` in the folders of `SIMULATED`) computes for seconds or minutes;
- * - `x.e2e.test.ts` (`e2e`) uses processes, servers or a browser, or changes global state.
+ * - `x.e2e.test.ts` (`e2e`, or `release` if `RELEASE` lists it) uses processes, servers or a browser, or changes global state.
  *
- * Each `e2e` file has its own process. The other files share processes, which saves loading the packages for each of them.
+ * Each `x.e2e.test.ts` has its own process. The other files share processes, which saves loading the packages for each of them.
  */
 const SLOW = 'test/**/*.slow.test.ts';
 /** These files only compute. `.ci/run` runs them at a low priority, so they must not wait in real time. */
@@ -31,6 +31,18 @@ const SIMULATED = [
   '{redis-store/store,redis-store/unordered,storage-file/log}/**/*',
 ].map((pattern) => `test/${pattern}.slow.test.ts`);
 const E2E = 'test/**/*.e2e.test.ts';
+/** Packaging, deployments, the website and third-party clients. `npm run test:release` runs them, and CI keeps a short test of each. */
+const RELEASE = [
+  'packaging/{installing,node-versions,package-managers,prepare,publish}',
+  'deploy/{chart,chart-values,image,processes,kubernetes/**/*}',
+  'operator/monitoring/alerts',
+  'platforms/*',
+  'docs/website',
+  'redis-store/{bee-queue,recipes,sentinel-clients}',
+  'sqlite/adapters/versions',
+  'examples/{hosted-redis,job-queue,outbox,postgres-storage}',
+  'released/comparison/*',
+].map((pattern) => `test/${pattern}.e2e.test.ts`);
 const GENERATED = ['**/node_modules/**', '**/dist/**'];
 const MINUTE_MS = 60_000;
 /** Only a hung test reaches these timeouts: tests wait for events, however busy the machine is. */
@@ -42,11 +54,20 @@ const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout
 const SIMULATED_TIMEOUT_MS = Math.max(LONG_TIMEOUT_MS, 30 * MINUTE_MS);
 const SIMULATED_RUN = { ...LONG_RUN, testTimeout: SIMULATED_TIMEOUT_MS, hookTimeout: SIMULATED_TIMEOUT_MS };
 const REPORTS_FAILURES_EARLY =
-  isDeep || process.env.npm_lifecycle_event === 'test:long:built' || process.env.SYNOD_TESTS_EARLY_FAILURES === '1';
+  isDeep ||
+  ['test:long:built', 'test:release'].includes(process.env.npm_lifecycle_event ?? '') ||
+  process.env.SYNOD_TESTS_EARLY_FAILURES === '1';
 const E2E_ENVIRONMENT = {
   NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --require "${source('test/support/load-bundled-modules.cjs')}"`,
   // See `withRegistryAccess`.
   ...(process.env.NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS: '', REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS }),
+};
+const E2E_RUN = {
+  ...LONG_RUN,
+  env: E2E_ENVIRONMENT,
+  // Most polls send requests to nodes, and take CPU time from the steps that the test waits for.
+  expect: { poll: { timeout: POLL_TIMEOUT_MS, interval: 125 } },
+  globalSetup: ['test/support/programs-setup.ts', 'test/support/servers-setup.ts', 'test/support/build-once-setup.ts'],
 };
 
 /**
@@ -106,19 +127,8 @@ export default defineConfig(({ mode }) => ({
       { extends: true, mode, test: { name: 'quick', include: ['test/**/*.test.ts'], exclude: [SLOW, E2E, ...GENERATED], isolate: false } },
       { extends: true, mode, test: { ...SIMULATED_RUN, name: 'simulated', include: SIMULATED, isolate: false } },
       { extends: true, mode, test: { ...LONG_RUN, name: 'slow', include: [SLOW], exclude: [...SIMULATED, ...GENERATED], isolate: false } },
-      {
-        extends: true,
-        mode,
-        test: {
-          ...LONG_RUN,
-          name: 'e2e',
-          include: [E2E],
-          env: E2E_ENVIRONMENT,
-          // Most polls send requests to nodes, and take CPU time from the steps that the test waits for.
-          expect: { poll: { timeout: POLL_TIMEOUT_MS, interval: 125 } },
-          globalSetup: ['test/support/programs-setup.ts', 'test/support/servers-setup.ts', 'test/support/build-once-setup.ts'],
-        },
-      },
+      { extends: true, mode, test: { ...E2E_RUN, name: 'e2e', include: [E2E], exclude: [...RELEASE, ...GENERATED] } },
+      { extends: true, mode, test: { ...E2E_RUN, name: 'release', include: RELEASE } },
     ],
   },
 }));

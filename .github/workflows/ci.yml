@@ -23,9 +23,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The upgrade tests build the released commits.
+          # The upgrade tests build the last release.
           fetch-depth: 0
-      - uses: azure/setup-helm@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run
 

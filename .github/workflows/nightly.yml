@@ -23,7 +23,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The upgrade tests build the released commits.
+          # The upgrade tests build the last release.
           fetch-depth: 0
       # The tests install Helm, the Kubernetes control plane and Node.js for Windows with it.
       - uses: mamba-org/setup-micromamba@v2
@@ -33,16 +33,3 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Each run gets its own range of 100,000 seeds. A rerun repeats them.
       - run: npm run test:deep -- --seed "$((GITHUB_RUN_NUMBER % 9999 * 100000 + 1))" --shard ${{ matrix.shard }}/${{ strategy.job-total }}
-
-  previous-release:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    container:
-      image: node:26-bookworm
-      options: --init --cap-add=SYS_PTRACE
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: npm run test:release

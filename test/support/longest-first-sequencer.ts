@@ -58,7 +58,7 @@ const LONGEST_FILES = [
 ].map((name) => `/test/${name}.test.ts`);
 
 /** The e2e files come last, because a failed simulation explains a bug sooner and better than a failed process. */
-const PROJECTS = ['quick', 'simulated', 'slow', 'e2e'];
+const PROJECTS = ['quick', 'simulated', 'slow', 'e2e', 'release'];
 
 const projectRankOf = ({ project }: TestSpecification): number => PROJECTS.indexOf(project.name);
 

@@ -1,12 +1,21 @@
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Difference } from './differences.js';
 
 const PROGRAMS = 'test/released/programs';
 /** Only a hung program reaches this timeout. */
 const TIMEOUT_MS = 180_000;
 const MISSING = '(not printed)';
+
+/** A result of the current packages that differs from the release's. */
+export interface Difference {
+  /** The path of a program. */
+  readonly file: string;
+  /** The label of the result. */
+  readonly name: string;
+  readonly before: string;
+  readonly now: string;
+}
 
 export interface ProgramOutput {
   /** Lines of the form `LABEL: RESULT`. */

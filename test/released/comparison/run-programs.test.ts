@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { judge } from './differences.js';
 import { compareOutputs } from './run-programs.js';
 
 test('changed, reordered, missing and new results are differences', () => {
@@ -22,19 +21,3 @@ test.each([{ stdout: '' }, { stdout: 'sum: 60\n', failure: 'ended with 1' }])(
     expect(compareOutputs('p', output, output)).toMatchObject([{ name: '(exit)' }]);
   },
 );
-
-const DIFFERENCE = { file: 'p', name: 'sum', before: '0', now: '60' };
-const ENTRY = { file: 'p', name: 'sum', now: '60', reason: 'The rows add up to 60.' };
-
-test('an entry with the exact result explains the difference', () => {
-  expect(judge([DIFFERENCE], [ENTRY], [])).toEqual({ explained: [ENTRY], unexplained: [], stale: [] });
-});
-
-test.each([{ file: 'q' }, { name: 'count' }, { now: '6' }, { now: '600' }])('an entry with %o explains nothing, and is stale', (change) => {
-  const entry = { ...ENTRY, ...change };
-  expect(judge([DIFFERENCE], [entry], [])).toEqual({ explained: [], unexplained: [DIFFERENCE], stale: [entry] });
-});
-
-test('an entry is not stale if its file was skipped', () => {
-  expect(judge([], [ENTRY], ['p']).stale).toEqual([]);
-});
