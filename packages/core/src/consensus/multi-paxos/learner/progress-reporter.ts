@@ -118,7 +118,8 @@ export class ProgressReporter {
     const repeats = hasChanged ? 0 : this.#lastReport.times + 1;
     this.#lastReport = { applied, snapshot, times: repeats };
     if (this.#mayBackOff && repeats > MAX_BACKOFF_STEPS && repeats % IDLE_REPORT_DIVISOR > 0) return;
-    const answers = hasChanged ? this.#takeDigests(applied) : undefined;
+    // A new log counts as format 1 until its first barrier, and a digest would convert `initial` by the rules of that format.
+    const answers = hasChanged && this.replica.format > 1 ? this.#takeDigests(applied) : undefined;
     const digests = this.replica.health.current.isCopy ? { answers: undefined, ofCopy: answers } : { answers, writes: answers?.writes };
     for (const node of this.membershipView.mayLead) {
       const leader = this.context.address('leader', node);
