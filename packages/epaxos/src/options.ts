@@ -21,11 +21,8 @@ export interface EPaxosOptions {
   readonly logBytes: number;
   /** Whether a node refuses or accepts a log replay that gives different results. With several nodes, `accept` can make them diverge. */
   readonly changedReplay: 'refuse' | 'accept';
-  /**
-   * Whether a state machine defined with `replicated` or `state` is upgraded to data format 8 automatically. `never` keeps it in format 7,
-   * which earlier releases can run, unless it has been upgraded already.
-   */
-  readonly upgrade: 'automatic' | 'never';
+  /** A value in data format 7 always switches to format 8, once all members support it. */
+  readonly upgrade: 'automatic';
   /**
    * This protocol cannot have a majority confirm each write, as `multiPaxos` does. A state machine defined with `replicated` or `state`
    * therefore needs `false`, which accepts that a command that differs between nodes can lose an acknowledged write.
@@ -51,7 +48,7 @@ const DEFAULTS: EPaxosOptions = {
 
 const check = new SettingsCheck('epaxos', ['retry', 'timeout'], [], [], {
   changedReplay: ['refuse', 'accept'],
-  upgrade: ['automatic', 'never'],
+  upgrade: ['automatic'],
 });
 
 /** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`). */

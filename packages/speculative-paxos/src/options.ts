@@ -35,10 +35,10 @@ export interface SpeculativePaxosOptions {
    */
   readonly changedReplay: 'refuse' | 'accept';
   /**
-   * Whether a state machine defined with `replicated` or `state` is upgraded to data format 8 automatically. `never` keeps it in format 7,
-   * which earlier releases can run, unless it has been upgraded already. `never` is the default for a state machine with `undo`.
+   * A value in data format 7 switches to format 8, in which `undo` must not find objects by identity. A node with such data and an `undo`
+   * therefore starts only if this option is given.
    */
-  readonly upgrade: 'automatic' | 'never';
+  readonly upgrade: 'automatic';
   /**
    * This protocol cannot have a majority confirm each write, as `multiPaxos` does. A state machine defined with `replicated` or `state`
    * therefore needs `false`, which accepts that a command that differs between nodes can lose an acknowledged write.
@@ -69,7 +69,7 @@ const DEFAULTS: SpeculativePaxosOptions = {
 
 const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'timeout', 'cooldown'], [], [], {
   changedReplay: ['refuse', 'accept'],
-  upgrade: ['automatic', 'never'],
+  upgrade: ['automatic'],
 });
 
 /** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`). */

@@ -28,10 +28,13 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
     roles: {
       proposer: (context, effects, placement, options) => new Proposer(context, effects, placement, options),
       acceptor: (context, effects, placement, options, replicated) => {
-        // Upgrade a state machine that defines `undo` to write tracking (data format 8) only if the user asks for it. In that format, an
-        // `undo` that finds objects by identity would make replicas diverge silently.
-        const upgrade = settings.upgrade ?? (replicated.undo === undefined ? options.upgrade : 'never');
-        const acceptor = new Acceptor(context, effects, placement, { ...options, upgrade }, replicated, codecsOf(replicated));
+        const acceptor = new Acceptor(context, effects, placement, options, replicated, codecsOf(replicated));
+        // In format 8, an `undo` that finds objects by identity would make the replicas diverge silently.
+        if (acceptor.hasLegacyValue && replicated.undo !== undefined && settings.upgrade === undefined)
+          throw new ConfigurationError(
+            'BAD_OPTION',
+            `speculativePaxos: the value of group ${context.self.group} must switch from format 7 to 8, which stores copies of a command's objects. Check that "undo" finds objects by key or position, and not by identity. Then set upgrade: 'automatic'. The value is unchanged`,
+          );
         return admitted<AcceptorMessage>(acceptor);
       },
     },

@@ -77,7 +77,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#table = this.#durableState.table;
     this.#self = members.indexOf(context.self.node);
     this.#recoveryTimers = new RecoveryTimers(options.timeout, context.random);
-    const upgrader = isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
+    const upgrader = isValue ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
     this.admission = new UpgradingAdmission(
       context,
       effects,

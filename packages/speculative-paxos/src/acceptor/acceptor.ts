@@ -61,9 +61,16 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#catchUp = new CatchUpProtocol(context, effects, options, this.#log);
     this.#others = othersOf(placement, context);
     this.#isValue = isReplicatedValue(machine);
-    const upgrader = this.#isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
+    const upgrader = this.#isValue ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
     this.admission = new UpgradingAdmission(context, effects, { acceptors, quorum }, options.retry, this.#log.admission, upgrader);
     this.#viewChange = new ViewChange(context, effects, placement, options, this.#log, this.admission);
+  }
+
+  /** True if the log has commands of a value, but no upgrade to data format 8. */
+  get hasLegacyValue(): boolean {
+    const { history, isUpgraded } = this.#log;
+    // Before `start`, only the snapshot has been restored.
+    return this.#isValue && history.length > 0 && !isUpgraded && !history.from(history.first).some(({ type }) => type === 'upgrade');
   }
 
   start(): void {
