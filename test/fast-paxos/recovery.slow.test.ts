@@ -6,6 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VotingState } from '../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
 import { completenessText } from '../../packages/run/src/restore-text.js';
 import { follow } from '../support/follow.js';
+import { settingsFor } from '../support/legacy-format.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 import { home, type Program, RollingCluster } from './switch/rolling-cluster.js';
 
@@ -128,7 +129,7 @@ test.each([
 
 test('a skip mark for which a node has not voted takes effect in a replay and in a restore', async () => {
   // From format 10 on, the error of a value's command needs no mark.
-  const program = programOf(fastPaxos({ format: 9 }), AT_HOME, ALWAYS_OPEN, quorums(home('ab')));
+  const program = programOf(fastPaxos(settingsFor(9)), AT_HOME, ALWAYS_OPEN, quorums(home('ab')));
   const cluster = clusterOf(program);
   load(cluster, 'bc', 2);
   // Node c misses the leader's proposal of the mark, but not the command.

@@ -2,6 +2,7 @@ import { type Group, group, multiPaxos, type Part, state } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { follow } from '../support/follow.js';
+import { settingsFor } from '../support/legacy-format.js';
 import { EPOCH_MS, VirtualCluster } from '../support/virtual-cluster.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -80,7 +81,7 @@ test.each(PROTOCOLS)('log time neither jumps to the entries of a deposed leader 
 });
 
 test('in format 7 log time jumps to these entries, as that format replays, and then keeps running', () => {
-  const [first, later] = underThirdLeader(multiPaxos({ format: 7 }), 1);
+  const [first, later] = underThirdLeader(multiPaxos(settingsFor(7)), 1);
   expect(first).toBeGreaterThan(4000);
   expect(later).toBeGreaterThan(1000);
 });

@@ -7,6 +7,7 @@ import { catchError, of, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
 import { epaxosInvariants } from '../../packages/epaxos/src/invariants/index.js';
 import { speculativePaxosInvariants } from '../../packages/speculative-paxos/src/invariants/index.js';
+import { keepValueFormat7 } from '../support/legacy-format.js';
 
 type Counts = Record<string, { count: number }>;
 interface Add {
@@ -56,22 +57,13 @@ const model: Model<number> = {
   partition: ({ key }) => key,
 };
 
-type Upgrade = 'automatic' | 'never';
 const SMALL = { retry: 30, timeout: 100, logBytes: 4096 };
 const keys = { command: ({ key }: Add) => key, query: (key: string) => key };
-const speculative = (hasUndo: boolean) => (upgrade: Upgrade) =>
-  speculativePaxos(counters(hasUndo), { ...SMALL, sync: 20, tail: 20, upgrade, confirm: false });
+const speculative = (hasUndo: boolean) => () =>
+  speculativePaxos(counters(hasUndo), { ...SMALL, sync: 20, tail: 20, upgrade: 'automatic', confirm: false });
 const PROTOCOLS = [
-  [
-    'epaxos',
-    (upgrade: Upgrade) => epaxos(counters(false), undefined, { ...SMALL, snapshot: 40, upgrade, confirm: false }),
-    epaxosInvariants,
-  ],
-  [
-    'epaxos with keys',
-    (upgrade: Upgrade) => epaxos(counters(false), keys, { ...SMALL, snapshot: 40, upgrade, confirm: false }),
-    epaxosInvariants,
-  ],
+  ['epaxos', () => epaxos(counters(false), undefined, { ...SMALL, snapshot: 40, confirm: false }), epaxosInvariants],
+  ['epaxos with keys', () => epaxos(counters(false), keys, { ...SMALL, snapshot: 40, confirm: false }), epaxosInvariants],
   ['speculativePaxos', speculative(false), speculativePaxosInvariants],
   ['speculativePaxos with undo', speculative(true), speculativePaxosInvariants],
 ] as const;
@@ -84,6 +76,8 @@ const topology = colocated(['a', 'b', 'c']);
 test.each(PROTOCOLS)(
   'under %s and faults, a value stays linearizable with throws, and with a late upgrade',
   async (_, protocol, invariants) => {
+    let isHeld = false;
+    keepValueFormat7(() => isHeld);
     for (let seed = 1; seed <= 2; seed++) {
       await new Promise(setImmediate);
       // With the second seed, node a delays the upgrade until it is restarted. Nothing may throw before that.
@@ -96,7 +90,8 @@ test.each(PROTOCOLS)(
         topology,
         group: ({ id, incarnation }) => {
           if (id === 'a') restarts = incarnation - 1;
-          return group('counters', protocol(isLate && id === 'a' && incarnation === 1 ? 'never' : 'automatic'));
+          isHeld = isLate && restarts === 0;
+          return group('counters', protocol());
         },
         storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
         workload: workload(isLate ? 0 : 150),

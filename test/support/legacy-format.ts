@@ -1,20 +1,53 @@
 import { onTestFinished, vi } from 'vitest';
+import { UpgradingAdmission } from '../../packages/core/src/consensus/enrolment/upgrading-admission.js';
 import { BarrierEntryProposer } from '../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier-entry-proposer.js';
 import type { Phase2 } from '../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
 import { LegacyLogGate } from '../../packages/core/src/node/startup/legacy-log-gate.js';
-import { type Entry, EntryType, emptyEntry, THROWN_RESULT_FORMAT } from '../../packages/core/src/replication/log/entry.js';
+import {
+  type Entry,
+  EntryType,
+  emptyEntry,
+  OLDEST_LIVE_FORMAT,
+  THROWN_RESULT_FORMAT,
+} from '../../packages/core/src/replication/log/entry.js';
+
+const spies: { mockRestore(): void }[] = [];
+
+/** Ends `writeLegacyFormat` and `keepValueFormat7`. The next leader that is elected then switches its log. */
+export const endLegacyFormat = (): void => {
+  for (const spy of spies.splice(0)) spy.mockRestore();
+};
+
+/** Returns the settings of a log in `format`. For one below 11, calls `writeLegacyFormat` instead. */
+export const settingsFor = (format: number): { readonly format?: number } => {
+  if (format >= OLDEST_LIVE_FORMAT) return { format };
+  writeLegacyFormat(format);
+  return {};
+};
+
+/** Keeps the values of EPaxos and Speculative Paxos in format 7, as a member of an earlier release does, while `isHeld` returns true. */
+export const keepValueFormat7 = (isHeld = (): boolean => true): void => {
+  const { get } = Object.getOwnPropertyDescriptor(UpgradingAdmission.prototype, 'mayUpgrade') as PropertyDescriptor;
+  spies.push(
+    vi.spyOn(UpgradingAdmission.prototype, 'mayUpgrade', 'get').mockImplementation(function (this: UpgradingAdmission) {
+      return !isHeld() && get?.call(this);
+    }),
+  );
+  onTestFinished(endLegacyFormat);
+};
 
 /**
  * Makes the leaders in this process write their logs in a `format` below 11, as earlier releases did, so that a test can check how such
- * entries execute. It lasts until the test ends, or the returned function is called. The next leader that is elected then switches the log.
+ * entries execute. It lasts until the test ends, or until `endLegacyFormat`.
  */
-export const writeLegacyFormat = (format: number): (() => void) => {
+export const writeLegacyFormat = (format: number): void => {
+  endLegacyFormat();
   const inFormat = (entry: Entry): Entry => {
     if (entry.type !== EntryType.Barrier) return entry;
     return format === 1 ? emptyEntry(EntryType.Noop, entry.time) : { ...entry, payload: entry.payload.with(0, format) };
   };
   const { proposeAfter } = BarrierEntryProposer.prototype;
-  const spies = [
+  spies.push(
     vi.spyOn(LegacyLogGate.prototype, 'isWaiting', 'get').mockReturnValue(false),
     vi.spyOn(BarrierEntryProposer.prototype, 'proposeAfter').mockImplementation(function (this: BarrierEntryProposer, ...args) {
       const phase2: Phase2 = Reflect.get(this, 'phase2');
@@ -28,10 +61,6 @@ export const writeLegacyFormat = (format: number): (() => void) => {
       if (format === 1) Object.defineProperty(this, 'firstBallot', { value: undefined });
       proposeAfter.apply(this, args);
     }),
-  ];
-  const end = (): void => {
-    for (const spy of spies.splice(0)) spy.mockRestore();
-  };
-  onTestFinished(end);
-  return end;
+  );
+  onTestFinished(endLegacyFormat);
 };

@@ -42,9 +42,6 @@ export const commandCodec = <Command extends object>(): Required<Pick<Codec<Comm
     olderLogs: {
       codec: plain as Codec<unknown>,
       cannotHold: isMarked,
-      downgrade: () => {
-        throw oldFormatError();
-      },
     },
   };
 };

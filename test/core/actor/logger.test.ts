@@ -3,6 +3,7 @@ import pino from 'pino';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { consoleLogger } from '../../../packages/core/src/actor/logger.js';
 import { counters } from '../../support/counters.js';
+import { settingsFor } from '../../support/legacy-format.js';
 import { constantPart } from '../../support/part.js';
 import { startSingleNode } from '../../support/virtual-cluster.js';
 
@@ -37,7 +38,7 @@ test('a caller cannot inject log lines, with a custom logger or the default one'
     const console = vi.spyOn(globalThis.console, 'warn').mockImplementation(write);
     onTestFinished(() => console.mockRestore());
     const logs = constantPart(LOGGER, logger);
-    const shop = group('shop', multiPaxos({ format: 9 }), state({ initial: {}, apply: refuse, read: () => 0 }));
+    const shop = group('shop', multiPaxos(settingsFor(9)), state({ initial: {}, apply: refuse, read: () => 0 }));
     const node = await startSingleNode(shop, logs);
     await expect(node.of(shop).submit('tea\nnode b: \x1b[31mleads')).rejects.toMatchObject({ code: 'COMMAND_THREW' });
   }

@@ -7,6 +7,7 @@ import { votesRecord } from '../../../packages/core/src/consensus/multi-paxos/ac
 import { EntryType, emptyEntry, sizeOfEntry } from '../../../packages/core/src/replication/log/entry.js';
 import { counterAt, counters } from '../../support/counters.js';
 import { follow } from '../../support/follow.js';
+import { settingsFor } from '../../support/legacy-format.js';
 import { constantPart } from '../../support/part.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
@@ -255,10 +256,10 @@ describe('the status stream of a node', () => {
 
 describe('a node that fails', () => {
   test('stops handling messages, reports the error once to current and late subscribers, and fails its calls', () => {
-    const healthy = group('counters', multiPaxos({ format: 9 }), counterAt('no node'));
+    const healthy = group('counters', multiPaxos(settingsFor(9)), counterAt('no node'));
     const cluster = new VirtualCluster({ parts: [healthy], mayFail: true }).startAll();
     const follower = cluster.follower();
-    const faulty = group('counters', multiPaxos({ format: 9 }), counterAt(follower));
+    const faulty = group('counters', multiPaxos(settingsFor(9)), counterAt(follower));
     const node = cluster.restart(follower, { parts: [faulty] });
     cluster.run(2000);
     const failures: Error[] = [];

@@ -1,7 +1,7 @@
 import { MemoryStorage, multiPaxos, type Part, replicated } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { writeLegacyFormat } from '../../support/legacy-format.js';
+import { endLegacyFormat, writeLegacyFormat } from '../../support/legacy-format.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 const MINUTE_MS = 60_000;
@@ -83,10 +83,10 @@ test('the storage learns that a legacy log has switched, and not before', async 
   const open = vi.spyOn(MemoryStorage.prototype, 'open');
   onTestFinished(() => open.mockRestore());
   const answers = () => open.mock.calls.slice(-ALL.length).map(([identity]) => identity.hasSwitchedFormat?.());
-  const end = writeLegacyFormat(10);
+  writeLegacyFormat(10);
   const cluster = new VirtualCluster({ parts: [counter] }).startAll().run(MINUTE_MS);
   expect(answers()).toEqual([false, false, false]);
-  end();
+  endLegacyFormat();
   cluster
     .crash(...ALL)
     .startAll()

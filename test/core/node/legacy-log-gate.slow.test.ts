@@ -1,7 +1,7 @@
 import { colocated, group, MemoryStorage, multiPaxos, type Node, type Part, register, replicated, SynodError, topology } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { writeLegacyFormat } from '../../support/legacy-format.js';
+import { endLegacyFormat, writeLegacyFormat } from '../../support/legacy-format.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../support/virtual-cluster.js';
 import { FakeWorker } from '../threads/fake-worker.js';
 
@@ -29,12 +29,12 @@ const legacyCluster = async (
   prepare: (cluster: VirtualCluster) => unknown = () => {},
 ): Promise<VirtualCluster> => {
   const { part = counter } = options;
-  const end = writeLegacyFormat(format);
+  writeLegacyFormat(format);
   const cluster = new VirtualCluster({ parts: [part], ...options }).startAll();
   await add(cluster, 'a', part);
   await prepare(cluster.run(1000));
   cluster.crash(...cluster.running);
-  end();
+  endLegacyFormat();
   return cluster;
 };
 
@@ -98,7 +98,7 @@ test('the other groups of a node wait too, whatever their protocol and format', 
 
 test.each<[string, (node: Node) => Promise<unknown>]>([
   ['a read', (node) => node.of(counter).total()],
-  ['a stale read', (node) => node.of(counter).total(undefined, { consistency: 'stale' })],
+  ['a local read', (node) => node.of(counter).total(undefined, { consistency: 'local' })],
   ['an upgrade', (node) => node.of(counter).upgrade()],
   ['a removal', (node) => node.members.change({ remove: ['c'] }, { deadline: 5000 })],
   ['a backup', (node) => Array.fromAsync(node.backup())],
@@ -149,7 +149,7 @@ test('an undecided command at the end of an old log executes under the old rules
     commands: { add: (value, _: number) => value.usedLogTime.push(Math.abs(Date.now() - Date.parse('2026-01-01')) < 3_600_000) },
     reads: { all: (value) => [...value.usedLogTime] },
   });
-  const end = writeLegacyFormat(10);
+  writeLegacyFormat(10);
   const cluster = new VirtualCluster({ parts: [clock] }).startAll();
   const leader = cluster.leader();
   await cluster.settle(cluster.node(leader).of(clock).add(1));
@@ -157,7 +157,7 @@ test('an undecided command at the end of an old log executes under the old rules
   const undecided = cluster.node(leader).of(clock).add(1);
   undecided.catch(() => {});
   cluster.run(10).crash(...ALL);
-  end();
+  endLegacyFormat();
   cluster.network.heal();
   for (const id of ALL) cluster.start(id);
   // Every quorum then includes the only vote for the command.

@@ -5,6 +5,7 @@ import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { describe, expect, test } from 'vitest';
+import { endLegacyFormat, settingsFor } from '../../support/legacy-format.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 type Protocol = ReturnType<typeof multiPaxos>;
@@ -222,13 +223,15 @@ test('a node that joins later starts from the recorded value', async () => {
 });
 
 test('after a group in an older format is upgraded, neither a restart nor a new node reads `initial`', async () => {
-  const old = programWith('old', multiPaxos({ format: 9 }));
+  const old = programWith('old', multiPaxos(settingsFor(9)));
   const cluster = new VirtualCluster({ parts: [old] }).startAll();
   await cluster.settle(cluster.node('a').of(old).visit());
   const current = programWith('old');
-  for (const id of ['a', 'b', 'c']) cluster.restart(id, { parts: [current] });
-  await cluster.run(2000).settle(cluster.node('a').of(current).upgrade());
-  cluster.run(1000);
+  endLegacyFormat();
+  cluster
+    .crash('a', 'b', 'c')
+    .startAll(['a', 'b', 'c'], { parts: [current] })
+    .run(1000);
 
   const edited = programWith('edited');
   cluster.start('d', { joins: true, parts: [edited] });
@@ -267,7 +270,7 @@ test('`migrate` runs only on the data, however the nodes restart, and may turn t
 });
 
 test.each([6, 7, 9, 10])('in format %i, a snapshot of a later version restores entries() and a Map as what they were', async (format) => {
-  const v1 = replicated({ protocol: multiPaxos({ format }), initial: { count: 0 }, commands: {}, reads: {} });
+  const v1 = replicated({ protocol: multiPaxos(settingsFor(format)), initial: { count: 0 }, commands: {}, reads: {} });
   const asEntries = replicated({
     version: 2,
     before: v1,
@@ -288,9 +291,4 @@ test.each([6, 7, 9, 10])('in format %i, a snapshot of a later version restores e
     expect(await cluster.settle(cluster.node('a').of(value).set())).toBe(true);
     expect(await cluster.settle(cluster.stopGracefully('a').start('a').of(value).set())).toBe(true);
   }
-});
-
-test('a value without its first version is refused in a format that cannot record its initial state', () => {
-  const value = replicated({ version: 3, protocol: multiPaxos({ format: 9 }), initial: {}, commands: {}, reads: {} });
-  expect(() => new VirtualCluster({ parts: [value] }).start('a')).toThrow(expect.objectContaining({ code: 'BAD_VERSION' }));
 });

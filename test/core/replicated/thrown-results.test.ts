@@ -5,6 +5,7 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import { expect, test } from 'vitest';
 import { encodeCommands, replicatedSizeOf } from '../../../packages/core/src/replication/log/batch-encoding.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
+import { endLegacyFormat, settingsFor } from '../../support/legacy-format.js';
 import { LogBuilder, ReplicaDriver } from '../../support/replica-driver.js';
 import { showDataInMessages } from '../../support/show-data.js';
 import { startSingleNode, VirtualCluster } from '../../support/virtual-cluster.js';
@@ -170,15 +171,14 @@ test('a node whose migration of a large value differs is repaired', async () => 
   expect(cluster.log.join('\n')).toMatch(/slot \d+ differently from [ab].*has replaced its state/s);
 });
 
-test('a group in format 9 recommends the upgrade, after which its callers receive their errors', async () => {
+test('callers receive their errors once a log in format 9 has switched', async () => {
   const cluster = new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();
-  const [old, current] = [group('bank', multiPaxos({ format: 9 }), bank()), group('bank', multiPaxos(), bank())];
+  const [old, current] = [group('bank', multiPaxos(settingsFor(9)), bank()), group('bank', multiPaxos(), bank())];
   const before = await cluster.startAsync('a', { parts: [old] });
   expect(await outcomeOf(before.of(old).submit(-1))).toBe('COMMAND_THREW');
-  expect(cluster.log.join('\n')).toContain('Call upgrade() on the group');
   await before.stop();
+  endLegacyFormat();
   const client = (await cluster.startAsync('a', { parts: [current] })).of(current);
-  await client.upgrade();
   await expect(client.submit(-1)).rejects.toMatchObject({ cause: { code: 'NO_FUNDS' } });
 });
 

@@ -5,6 +5,7 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import { firstValueFrom, lastValueFrom, Subject, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';
+import { endLegacyFormat, keepValueFormat7 } from '../../support/legacy-format.js';
 import { showDataInMessages } from '../../support/show-data.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
@@ -46,7 +47,7 @@ const machine = ({ fee = 0, known = (_name: string): boolean => true } = {}) =>
   });
 
 type Machine = StateMachinePart<Command, unknown, Command, unknown>;
-type Settings = Pick<EPaxosSettings, 'upgrade' | 'changedReplay'>;
+type Settings = Pick<EPaxosSettings, 'changedReplay'>;
 const byEPaxos = (value: Machine, settings?: Settings) => group('value', epaxos(value, undefined, { ...settings, confirm: false }));
 const bySpeculativePaxos = (value: Machine, settings?: Settings) =>
   group('value', speculativePaxos(value, { ...settings, confirm: false }));
@@ -111,33 +112,54 @@ test.each(WITHOUT_FORMATS)('under %s, a new value has format 8 from its first co
   }
 });
 
-test.each([
-  [{}, 7],
-  [{ upgrade: 'automatic' }, 8],
-] as const)('under speculativePaxos with the options %j, a value with undo is in format %i', async (settings, format) => {
+describe('under speculativePaxos, a value with undo', () => {
   const list = state({
     initial: [] as string[],
     apply: (items: string[], item: string) => items.push(item),
     undo: (items: string[], _item: string) => () => void items.pop(),
     read: (items: readonly string[]) => items.length,
   });
-  const program = group('value', speculativePaxos(list, { ...settings, confirm: false }));
-  const node = await deployed(['a']).start('a', program);
-  for (const item of ['x', 'y']) await node.of(program).submit(item);
-  expect(formatOf(node)).toBe(format);
+  const program = group('value', speculativePaxos(list, { confirm: false }));
+
+  test('starts in format 8, and restarts without an option', async () => {
+    const deployment = deployed(['a']);
+    const node = await deployment.start('a', program);
+    await node.of(program).submit('x');
+    await crash(node);
+    expect(formatOf(await deployment.start('a', program))).toBe(8);
+  });
+
+  test('in format 7 starts only with consent to its upgrade', async () => {
+    keepValueFormat7();
+    const deployment = deployed(['a']);
+    const node = await deployment.start('a', program);
+    await node.of(program).submit('x');
+    await crash(node);
+    endLegacyFormat();
+    await expect(deployment.start('a', program)).rejects.toMatchObject({
+      code: 'BAD_OPTION',
+      message: expect.stringContaining("set upgrade: 'automatic'"),
+    });
+    const consenting = group('value', speculativePaxos(list, { upgrade: 'automatic', confirm: false }));
+    const upgraded = await deployment.start('a', consenting);
+    expect(await upgraded.of(consenting).submit('y')).toBe(2);
+    await deployment.cluster.until(() => formatOf(upgraded) === 8);
+  });
 });
 
 describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
   test('a value is upgraded when the last member supports it, and earlier commands replay by the earlier rules', async () => {
-    const [earlier, program] = [programOf(machine(), { upgrade: 'never' }), programOf(machine())];
+    keepValueFormat7();
+    const program = programOf(machine());
     const deployment = deployed();
-    const [a, b, c] = await Promise.all([deployment.start('a', program), deployment.start('b', program), deployment.start('c', earlier)]);
+    const [a, b, c] = await Promise.all([deployment.start('a', program), deployment.start('b', program), deployment.start('c', program)]);
     // Format 7 keeps the other writes of this command, where format 8 would roll them back.
     await a.of(program).submit(['keep a function']);
     await expect(a.of(program).submit(['keep', new Set()])).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
     expect([a, b, c].map(formatOf)).toEqual([7, 7, 7]);
 
     await crash(c);
+    endLegacyFormat();
     const load = Array.from({ length: 20 }).reduce<Promise<unknown>>(
       (last) => last.then(() => b.of(program).submit(['add', 1])),
       Promise.resolve(),
@@ -148,8 +170,8 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     expect(await codeOf(a.of(program).submit(['throw']))).toBe('COMMAND_THREW');
 
     await Promise.all(nodes.map(crash));
-    for (const node of await deployment.startAll(earlier))
-      expect([await node.of(earlier).query(['total']), formatOf(node)]).toEqual([19, 8]);
+    for (const node of await deployment.startAll(program))
+      expect([await node.of(program).query(['total']), formatOf(node)]).toEqual([19, 8]);
   });
 
   test('an error that quotes a stack overflow refuses its command, and only a real overflow stops a node', async () => {

@@ -1,10 +1,10 @@
-import { multiPaxos, replicated } from '@synod/core';
+import { replicated } from '@synod/core';
 import { expect, test } from 'vitest';
 import { startSingleNode } from '../../support/virtual-cluster.js';
 
-const echoIn = async (format: number) => {
+const echoClient = async () => {
   const echo = (_: object, argument: unknown): unknown => argument;
-  const part = replicated({ initial: {}, commands: { echo }, reads: { read: echo }, protocol: multiPaxos({ format }) });
+  const part = replicated({ initial: {}, commands: { echo }, reads: { read: echo } });
   return (await startSingleNode(part)).of(part);
 };
 
@@ -19,21 +19,10 @@ test('a lone surrogate arrives unchanged, and an instance with only getters is r
   }
   class Discounted extends Price {}
   class Marker {}
-  const client = await echoIn(8);
+  const client = await echoClient();
   for (const call of [client.echo, client.read]) {
     for (const argument of [HALF, { [HALF]: 1 }, [{ title: `a${HALF}` }]]) expect(await call(argument)).toEqual(argument);
     await expect(call({ price: new Discounted() })).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
     expect(await call(new Marker())).toEqual({});
   }
-});
-
-test('format 7 still accepts -0, holes and a Uint8Array, and converts them as earlier releases do', async () => {
-  const client = await echoIn(7);
-  for (const call of [client.echo, client.read])
-    expect(await call([-0, new Array(1), Uint8Array.of(1)])).toStrictEqual([0, [undefined], Buffer.of(1)]);
-});
-
-test('format 7 still accepts a lone surrogate, and replaces it as earlier releases do', async () => {
-  const client = await echoIn(7);
-  for (const call of [client.echo, client.read]) expect(await call(HALF)).toMatch(/^\uFFFD+$/);
 });

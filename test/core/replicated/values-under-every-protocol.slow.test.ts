@@ -14,6 +14,7 @@ import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { describe, expect, test } from 'vitest';
 import { type Followed, follow } from '../../support/follow.js';
+import { keepValueFormat7 } from '../../support/legacy-format.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 interface Value {
@@ -93,16 +94,13 @@ describe.each([
 });
 
 describe.each([
-  [
-    'epaxos',
-    (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => epaxos(machine, undefined, { upgrade: 'never', confirm: false }),
-  ],
-  [
-    'speculativePaxos',
-    (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => speculativePaxos(machine, { upgrade: 'never', confirm: false }),
-  ],
+  ['epaxos', (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => epaxos(machine, undefined, { confirm: false })],
+  ['speculativePaxos', (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => speculativePaxos(machine, { confirm: false })],
 ] as const)('under %s, before the upgrade', (_, protocol) => {
-  const started = (options: object) => deployed(group('value', protocol(state(options as never))) as unknown as Calls);
+  const started = (options: object) => {
+    keepValueFormat7();
+    return deployed(group('value', protocol(state(options as never))) as unknown as Calls);
+  };
 
   test.each([
     ['without', {}],

@@ -19,6 +19,7 @@ import { decorate, inject, injectable } from 'inversify';
 import { describe, expect, test } from 'vitest';
 import { backupOf } from '../../support/backup.js';
 import { follow } from '../../support/follow.js';
+import { settingsFor } from '../../support/legacy-format.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 const IDS = ['a', 'b', 'c'];
@@ -77,7 +78,7 @@ const callEach = <Client, T>(clients: readonly Client[], call: (client: Client, 
 
 describe.each([
   ['a value', () => partitioned('p', LAYOUT, multiPaxos(SMALL_LOG), counter)],
-  ['a value in log format 7', () => partitioned('p', LAYOUT, multiPaxos({ ...SMALL_LOG, format: 7 }), counter)],
+  ['a value in log format 7', () => partitioned('p', LAYOUT, multiPaxos({ ...SMALL_LOG, ...settingsFor(7) }), counter)],
   ['a value under Fast Paxos', () => partitioned('p', LAYOUT, fastPaxos(SMALL_LOG), counter)],
   ['an injected class', () => partitioned('p', LAYOUT, multiPaxos(SMALL_LOG), stateMachine(Counter))],
 ])('partitions that share logs, with %s', (_, create) => {

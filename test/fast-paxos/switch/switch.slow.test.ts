@@ -328,7 +328,6 @@ test.each<[Parameters<typeof fastPaxos>[0], string]>([
   [{ startedAs: 'multiPaxos', reads: 'lease' }, 'reads is "lease"'],
   [{ startedAs: 'multiPaxos', reads: 'quorum' }, 'reads is "quorum"'],
   [{ startedAs: 'multiPaxos', fast: { steps: 2 } }, 'fast.steps is 2'],
-  [{ startedAs: 'fastPaxos', format: 3 }, 'format is 3'],
 ])('refuses the settings %j', (settings, problem) => {
   expect(() => fastPaxos(settings)).toThrow(expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringContaining(problem) }));
 });

@@ -1,7 +1,7 @@
 import { group, MemoryStorage, memoryStorage, memoryTransport, multiPaxos } from '@synod/core';
 import { operator } from '@synod/operator';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { writeLegacyFormat } from '../../support/legacy-format.js';
+import { endLegacyFormat, writeLegacyFormat } from '../../support/legacy-format.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';
 import { called } from '../command.js';
 import { counter } from '../nodes.js';
@@ -56,10 +56,10 @@ test('synod why says what the switch waits for, and synod upgrade switches after
 });
 
 test('synod why names the members for which a legacy log waits, and synod upgrade refers to it', async () => {
-  const end = writeLegacyFormat(9);
+  writeLegacyFormat(9);
   const { nodes, start, synod } = await nodesIn(9);
   for (const id of nodes.ids) await nodes.node(id).stop();
-  end();
+  endLegacyFormat();
   await Promise.all([start('a'), start('b')]);
   await expect
     .poll(async () => (await synod('why')).out.replace(/\s+/g, ' '))

@@ -487,23 +487,23 @@ test('messages lost with a connection are reported only while the connection is 
   expect(foundIn(answer('a', { warnings, peers }), answer('b'), answer('c', { lately })).map(({ code }) => code)).not.toContain('DROPPED');
 });
 
-test('nodes of a release before 0.13 are named, with the ways to upgrade them', () => {
-  const found = foundIn(answer('a'), answer('b', { version: '0.12.0+20261222T1430.ab12cd3' }), answer('c', { version: '0.9.0' }));
+test('nodes of a release before 0.14 are named, with the ways to upgrade them', () => {
+  const found = foundIn(answer('a'), answer('b', { version: '0.13.0+20261222T1430.ab12cd3' }), answer('c', { version: '0.9.0' }));
   expect(found).toMatchObject([
-    { code: 'UNSUPPORTED_VERSION', nodes: ['b', 'c'], advice: expect.stringContaining('to 0.13 first, or stop all') },
+    { code: 'UNSUPPORTED_VERSION', nodes: ['b', 'c'], advice: expect.stringContaining('to 0.14 first, or stop all') },
   ]);
 });
 
 test('different builds of one version are reported, and the older ones are named if their commit times are known', () => {
   const adviceOn = (...versions: readonly string[]) =>
     foundIn(...versions.map((version, i) => answer('abc'.charAt(i), { version }))).map(({ advice }) => advice);
-  const [old, newer] = ['0.13.0+20261222T1430.ab12cd3', '0.13.0+20270105T0900.9f9f9f9'];
+  const [old, newer] = ['0.14.0+20261222T1430.ab12cd3', '0.14.0+20270105T0900.9f9f9f9'];
   expect(adviceOn(newer, old, newer)).toEqual([expect.stringContaining('Upgrade b, which is older, to the newest')]);
-  expect(adviceOn(newer, '0.14.0+20261229T0900.1a1a1a1')).toEqual([expect.stringContaining('Upgrade a, which is older, to the newest')]);
-  expect(adviceOn('0.13.0', newer, '0.13.0')).toEqual([expect.stringContaining('Upgrade a and c, which are older, to the newest')]);
+  expect(adviceOn(newer, '0.15.0+20261229T0900.1a1a1a1')).toEqual([expect.stringContaining('Upgrade a, which is older, to the newest')]);
+  expect(adviceOn('0.14.0', newer, '0.14.0')).toEqual([expect.stringContaining('Upgrade a and c, which are older, to the newest')]);
   // A build without a commit time.
-  expect(adviceOn(newer, '0.13.0+ab12cd3')).toEqual([expect.stringContaining('"synod --version" prints the version of an installation')]);
-  expect(adviceOn(old, '0.13.0+ab12cd3', old)).toEqual([]);
+  expect(adviceOn(newer, '0.14.0+ab12cd3')).toEqual([expect.stringContaining('"synod --version" prints the version of an installation')]);
+  expect(adviceOn(old, '0.14.0+ab12cd3', old)).toEqual([]);
 });
 
 test('a node on another transport is reported as the cause, without its consequences', () => {

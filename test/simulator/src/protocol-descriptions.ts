@@ -6,7 +6,7 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'multi-paxos-store': 'the Redis store, checked against a model',
   'multi-paxos-locks': 'locks with leases',
   'multi-paxos-on-disk': 'the list, which each node keeps on its disk itself, beside the log',
-  'multi-paxos-upgraded': 'the list, in a log of format 1. During the faults, newer nodes replace the old ones, and the log is upgraded',
+  'multi-paxos-upgraded': 'the list, in a log of format 11. During the faults, newer nodes replace the old ones, and the log is upgraded',
   'multi-paxos-values': 'the list as a replicated value. A tenth of the commands throw, and a few overflow the stack of one node',
   'multi-paxos-throws': 'the list, whose custom state machine throws at some commands',
   'multi-paxos-versions': 'the same, while nodes get a program with the next version of the state machine, and some roll back',

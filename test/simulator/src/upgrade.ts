@@ -43,12 +43,15 @@ export const commandsOfBothFormats: Coverage = {
   name: 'commands of both formats',
   watch: (seen) => {
     const formats = new Set<number>();
+    const formatByNode = new Map<string, number>();
     return {
       traces: ['apply'],
-      traced: (_node, event) => {
+      traced: (node, event) => {
         const { entry, late } = event as ApplyEvent;
-        if (formats.size > 1 || entry.type !== EntryType.Batch || late) return;
-        formats.add(formatOf(entry) ?? 1);
+        if (entry.type === EntryType.Barrier && !late) formatByNode.set(node, formatOf(entry) ?? 0);
+        const format = formatByNode.get(node);
+        if (formats.size > 1 || format === undefined || entry.type !== EntryType.Batch || late) return;
+        formats.add(format);
         if (formats.size > 1) seen();
       },
     };

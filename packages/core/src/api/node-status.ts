@@ -36,6 +36,8 @@ export interface FormatSwitchStatus {
 export interface LegacyLogWait {
   /** The groups with such logs. */
   readonly groups: readonly string[];
+  /** The format of each of the `groups`. */
+  readonly formats: readonly number[];
   /** The members that have not reported this release. */
   readonly nodes: readonly string[];
   readonly reason: string;

@@ -16,6 +16,9 @@ const hasExactSnapshots = (format: number): boolean => format >= EXACT_FORMAT;
 /** Returns true if a value starts from the state in its log or snapshot, and not from the program's `initial`. */
 export const recordsInitialState = (format: number): boolean => !isLegacyFormat(format);
 
+/** Returns true if every release that opens a log in `format` also reads an acceptor's records of its clock's offset. */
+export const recordsClockOffsets = (format: number): boolean => format >= EXACT_FORMAT;
+
 /** Returns true if a value is held as a `LegacyState`, without an undo log. */
 export const needsLegacyState = (format: number | undefined): boolean => format !== undefined && format < TRACKED_FORMAT;
 

@@ -4,9 +4,6 @@ type MemberCommand = (change: 'add' | 'replace' | 'remove', nodes: readonly stri
 /** The reason given for an undecodable command. Results are replicated, so this string must never change. */
 export const UNDECODABLE_COMMAND = 'the command cannot be decoded';
 
-/** The reason given below log format 8 for a query that only that format can encode. Callers of 0.13 match it. */
-export const UNDECODABLE_QUERY = 'Data read, but end of buffer not reached';
-
 /**
  * Code decides by a diagnosis (`diagnosis-codes.ts`). These patterns serve replicated results, which have none. The `with…` functions only
  * adapt a message's advice to a tool, and decide nothing.
@@ -14,9 +11,6 @@ export const UNDECODABLE_QUERY = 'Data read, but end of buffer not reached';
 export const legacyText = {
   /** Returns true if the reason in a command's replicated result says that the state machine threw while executing the command. */
   isCommandThrew: (reason: string): boolean => reason.startsWith('the state machine threw at '),
-
-  /** Returns true if the reason in a call's result means that the replica could not decode the call. */
-  isUndecodable: (reason: string): boolean => reason === UNDECODABLE_COMMAND || reason.startsWith(UNDECODABLE_QUERY),
 
   /** Returns `Transport.kind` without its encryption: "TCP" for "TCP with TLS". */
   plainTransport: (kind: string): string => kind.replace(/ with .*/, ''),

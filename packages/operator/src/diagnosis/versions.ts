@@ -27,8 +27,8 @@ const buildOf = (name: string, version: string): Build => {
   };
 };
 
-/** Matches the versions 0.1 to 0.12, with which this release does not work. */
-const OUTDATED = /^0\.(\d|1[0-2])\./;
+/** Matches the versions 0.1 to 0.13, with which this release does not work. */
+const OUTDATED = /^0\.(\d|1[0-3])\./;
 
 /** Reports version skew between nodes, which is expected only during a rolling upgrade. */
 export const versionSkew: Check = ({ nodes }) => {
@@ -39,9 +39,9 @@ export const versionSkew: Check = ({ nodes }) => {
       {
         code: 'UNSUPPORTED_VERSION',
         weight: 'may soon',
-        text: `This release does not support Synod before 0.13: ${outdated.map(({ name, version }) => `${name} runs ${version}`).join(', ')}.`,
+        text: `This release does not support Synod before 0.14: ${outdated.map(({ name, version }) => `${name} runs ${version}`).join(', ')}.`,
         advice:
-          'Upgrade a running cluster and its clients to 0.13 first, or stop all nodes and clients and upgrade them together (docs/upgrade.md).',
+          'Upgrade a running cluster and its clients to 0.14 first, or stop all nodes and clients and upgrade them together (docs/releases/upgrading.md).',
         short: 'unsupported version',
         nodes: outdated.map(({ name }) => name),
       },

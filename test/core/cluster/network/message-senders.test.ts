@@ -1,7 +1,7 @@
 import { decorate, group, multiPaxos, type Part } from '@synod/core';
 import { type Address, type Ballot, EntryType, type Envelope, type Message } from '@synod/core/consensus';
 import { type Accept, type LogProtocol, type LogVariant, plugin, type RoleContext, replicatedLog } from '@synod/core/multi-paxos';
-import { calm, SeededRandom } from '@synod/core/simulation';
+import { SeededRandom } from '@synod/core/simulation';
 import { fastPaxos, fastPaxosLog } from '@synod/fast-paxos';
 import { map, merge, NEVER, tap, timer } from 'rxjs';
 import { describe, expect, test } from 'vitest';
@@ -153,19 +153,6 @@ describe('Fast Paxos', () => {
     expect(times.length).toBeGreaterThan(0);
     expect(Math.max(...times)).toBeLessThan(2 ** 50);
   });
-});
-
-test('Fast Paxos keeps its fast path in log format 1 while the clock of an acceptor is slow', async () => {
-  const counters = group('counters', fastPaxos({ format: 1 }), counter);
-  const cluster = new VirtualCluster({ parts: [counters], network: calm });
-  cluster.clockOffsetsMs.set('c', -3_600_000);
-  cluster.startAll();
-  const web = cluster.start('web');
-  const add = (): Promise<number> => cluster.settle(web.of(counters).submit({ add: 1 }));
-  for (let i = 0; i < 3; i++) await add();
-  const before = cluster.scheduler.now();
-  for (let i = 0; i < 10; i++) await add();
-  expect(cluster.scheduler.now() - before).toBeLessThan(100);
 });
 
 describe('an acceptor that the program extends receives the accept that a peer relays', () => {

@@ -1,5 +1,6 @@
 import { group, multiPaxos, type Part, type RunningNode, replicated, type StateMachine, state, stateMachine } from '@synod/core';
 import { expect, test } from 'vitest';
+import { settingsFor } from '../../../support/legacy-format.js';
 import { showDataInMessages } from '../../../support/show-data.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
@@ -97,7 +98,7 @@ test('replicas without a matching majority keep running, and log why they differ
 const scoreboard = (size: number, stamp: (points: number) => unknown = () => 'added', format = 7) => {
   let leaked: { points: number }[] = [];
   return replicated({
-    protocol: multiPaxos({ format }),
+    protocol: multiPaxos(settingsFor(format)),
     initial: { scores: Array.from({ length: size }, (_, i) => ({ who: `player ${i}`, points: i })), added: 0 },
     commands: {
       add: (value, points: number) => {

@@ -4,6 +4,7 @@ import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
+import { keepValueFormat7 } from '../../../support/legacy-format.js';
 import { startSingleNode, VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const machine = {
@@ -93,9 +94,10 @@ test('a program that throws at a command that its predecessor executed stops the
 });
 
 test.each([
-  ['epaxos', group('counters', epaxos(counter, undefined, { upgrade: 'never', confirm: false }))],
-  ['speculativePaxos', group('counters', speculativePaxos(counter, { upgrade: 'never', confirm: false }))],
+  ['epaxos', group('counters', epaxos(counter, undefined, { confirm: false }))],
+  ['speculativePaxos', group('counters', speculativePaxos(counter, { confirm: false }))],
 ])('under %s in format 7, a throw stops the node, and the error gives the position, the cause and the remedy', async (_, counters) => {
+  keepValueFormat7();
   const node = await startSingleNode(counters);
   const client = node.of(counters);
   expect(await client.submit(2)).toBe(2);

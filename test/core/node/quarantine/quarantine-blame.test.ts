@@ -2,6 +2,7 @@ import { colocated, group, type MemoryStorage, multiPaxos, type StateMachine, st
 import { expect, test, vi } from 'vitest';
 import { counters } from '../../../support/counters.js';
 import { follow } from '../../../support/follow.js';
+import { settingsFor } from '../../../support/legacy-format.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 test.each([
@@ -32,7 +33,7 @@ test.each([
       },
     };
   };
-  const bookings = group('bookings', multiPaxos({ format: 7 }), stateMachine(machine));
+  const bookings = group('bookings', multiPaxos(settingsFor(7)), stateMachine(machine));
   const start = (): void => {
     cluster.start('a', { parts: [counters, bookings] });
     cluster.run(3000);

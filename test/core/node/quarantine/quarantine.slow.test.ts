@@ -2,6 +2,7 @@ import { multiPaxos, type SkipOptions } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
+import { settingsFor } from '../../../support/legacy-format.js';
 import { showDataInMessages } from '../../../support/show-data.js';
 import { ALL, Fragile, poisoned } from './fragile-list.js';
 
@@ -122,7 +123,7 @@ test('nodes that are killed while a command throws need no operator', () => {
 });
 
 test.each([[['a']], [ALL]])('in format 9, the nodes %j, killed while a command throws, can skip just that command', async (names) => {
-  const fragile = new Fragile(names, multiPaxos({ format: 9 }));
+  const fragile = new Fragile(names, multiPaxos(settingsFor(9)));
   fragile.submitTogether('a', ['x', 'throw and die']);
   fragile.supervise();
   expect(names.map((name) => fragile.quarantined(name)?.threw)).toEqual(names.map(() => 'Error: no.'));

@@ -2,6 +2,7 @@ import { colocated, createNode, group, MemoryStorage, memoryStorage, memoryTrans
 import { describe, expect, test, vi } from 'vitest';
 import { counterAt, counters } from '../../../support/counters.js';
 import { follow } from '../../../support/follow.js';
+import { settingsFor } from '../../../support/legacy-format.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const FIRST_START =
@@ -103,10 +104,10 @@ test('a group that differs on one node reports this to its callers, and which no
 
 describe('a node that failed', () => {
   test('reports the cause to pending calls, later calls and retries', () => {
-    const healthy = group('counters', multiPaxos({ format: 9 }), counterAt('no node'));
+    const healthy = group('counters', multiPaxos(settingsFor(9)), counterAt('no node'));
     const cluster = new VirtualCluster({ parts: [healthy], mayFail: true }).startAll();
     const follower = cluster.follower();
-    const faulty = group('counters', multiPaxos({ format: 9 }), counterAt(follower));
+    const faulty = group('counters', multiPaxos(settingsFor(9)), counterAt(follower));
     const client = cluster.restart(follower, { parts: [faulty] }).of(faulty);
     cluster.run(2000);
     const waiting = follow(client.submit$({ explode: follower }));

@@ -1,4 +1,4 @@
-import { colocated, group, multiPaxos, partitioned, RefusedError, replicated, state } from '@synod/core';
+import { group, multiPaxos, partitioned, RefusedError, replicated, state } from '@synod/core';
 import { testValue } from '@synod/core/testing';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
@@ -116,16 +116,6 @@ test('each partition of a log has its own keys', async () => {
   expect([await submit(), await submit()]).toEqual([
     [1, 2],
     [1, 2],
-  ]);
-});
-
-test.each([7, 9, 10])('log format %i refuses a key with the remedy, and runs the rest of the batch', async (format) => {
-  const value = wallet({ protocol: multiPaxos({ format }) });
-  const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [value] }).startAll();
-  const client = cluster.node('a').of(value);
-  expect(await cluster.settle(Promise.allSettled([client.add(10, key('k')), client.add(1)]))).toMatchObject([
-    { reason: { code: 'NEWER_VERSION', message: expect.stringContaining('synod upgrade') } },
-    { value: 1 },
   ]);
 });
 

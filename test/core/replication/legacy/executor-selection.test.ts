@@ -3,6 +3,7 @@ import { entries, multiPaxos, replicated } from '@synod/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { InitialCopier } from '../../../../packages/core/src/replication/legacy/initial-copier.js';
 import { LegacyExecutor } from '../../../../packages/core/src/replication/legacy/legacy-executor.js';
+import { settingsFor } from '../../../support/legacy-format.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 /** Runs a group through its creation, a throw, a restart and a migration. Returns the legacy methods that were called. */
@@ -15,7 +16,7 @@ const legacyCallsOf = async (format: number): Promise<readonly string[]> => {
     execute: vi.spyOn(LegacyExecutor.prototype, 'execute'),
   };
   const v1 = replicated({
-    protocol: multiPaxos({ format }),
+    protocol: multiPaxos(settingsFor(format)),
     initial: entries<Set<number>>(),
     commands: { put: (all, tags: Set<number>) => all.set('tags', tags), fail: () => expect.unreachable() },
     reads: {},
@@ -34,7 +35,7 @@ const legacyCallsOf = async (format: number): Promise<readonly string[]> => {
 };
 
 test('a new group runs neither the legacy executor nor the recursive copier, even in a migration', async () => {
-  expect(await legacyCallsOf(10)).toEqual([]);
+  expect(await legacyCallsOf(12)).toEqual([]);
 });
 
 test('a group in format 9 runs both', async () => {

@@ -5,6 +5,7 @@ import { testValue } from '@synod/core/testing';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { endLegacyFormat, settingsFor } from '../../../support/legacy-format.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/;
@@ -182,14 +183,14 @@ test('under EPaxos, a command has log time, and randomness is refused', async ()
   await expect(cluster.settle(cluster.node('a').of(value).add())).rejects.toThrow('needs multiPaxos() or fastPaxos()');
 });
 
-test('a group in log format 10 keeps the real globals until its upgrade', async () => {
+test('commands in log format 10 see the real globals, and those after the switch do not', async () => {
   const clock = state({ initial: {}, apply: () => Date === RealDate, read: () => 0 });
   const RealDate = Date;
-  const [old, current] = [group('g', multiPaxos({ format: 10 }), clock), group('g', multiPaxos(), clock)];
+  const [old, current] = [group('g', multiPaxos(settingsFor(10)), clock), group('g', multiPaxos(), clock)];
   const cluster = new VirtualCluster({ parts: [old] }).startAll();
+  expect(await cluster.settle(cluster.node('a').of(old).submit(0))).toBe(true);
+  endLegacyFormat();
   for (const id of ['a', 'b', 'c']) cluster.restart(id, { parts: [current] });
   const client = cluster.run(5000).node('a').of(current);
-  expect(await cluster.settle(client.submit(0))).toBe(true);
-  await cluster.settle(client.upgrade());
   expect(await cluster.settle(client.submit(0))).toBe(false);
 });

@@ -2,6 +2,7 @@ import { colocated, multiPaxos, replicated, watch$ } from '@synod/core';
 import { testValue } from '@synod/core/testing';
 import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { endLegacyFormat, settingsFor } from '../../../support/legacy-format.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 type Fields = Record<string, unknown>;
@@ -84,12 +85,11 @@ test('a field is added to a later version too', () => {
 });
 
 test('a group in log format 10 records its keys at the switch, and adds only later ones', async () => {
-  const first = release({ gone: 1, kept: 1 }, multiPaxos({ format: 10 }));
+  const first = release({ gone: 1, kept: 1 }, multiPaxos(settingsFor(10)));
   const { cluster, deploy } = single(first);
   await cluster.settle(cluster.node('a').of(first).drop('gone'));
+  endLegacyFormat();
   const client = deploy(release({ gone: 1, kept: 1 }));
-  cluster.run(3000);
-  await cluster.settle(client.upgrade());
   expect(await cluster.settle(client.all())).toEqual({ kept: 1 });
   expect(await cluster.settle(deploy(release({ gone: 1, kept: 1, added: 1 })).all())).toEqual({ kept: 1, added: 1 });
 });

@@ -185,13 +185,3 @@ test('a lossless result has the same size limit as any other', () => {
   expect(submit(['tell', 10_000], ['tell', 10])).toEqual([expect.objectContaining({ code: 'RESULT_TOO_LARGE' }), answer(10)]);
   expect(query(['read', 10_000])).toEqual([expect.objectContaining({ code: 'QUERY_FAILED' })]);
 });
-
-test('until the log is upgraded, a Map as an argument is refused', () => {
-  const protocol = multiPaxos({ format: 7 });
-  const names = new Map([['ada', 1]]);
-  const { submit, query } = deployed(replicated({ ...OPTIONS, protocol }));
-  const refused = (what: string) =>
-    expect.objectContaining({ code: 'NOT_PLAIN_DATA', message: expect.stringMatching(`^${what}\\[1\\] is a Map .*call upgrade\\(\\)`) });
-  expect(submit(['count'], ['join', names], ['count'])).toEqual([1, refused('command'), 2]);
-  expect(query(['kept', names])).toEqual([refused('query')]);
-});

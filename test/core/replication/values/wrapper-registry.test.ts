@@ -2,6 +2,7 @@ import { group, MemoryStorage, memoryStorage, msgpack, multiPaxos, type StateMac
 import { STATE_MACHINE } from '@synod/core/consensus';
 import { ContainerModule } from 'inversify';
 import { expect, test, vi } from 'vitest';
+import { endLegacyFormat, settingsFor } from '../../../support/legacy-format.js';
 import { startSingleNode } from '../../../support/virtual-cluster.js';
 
 const wrapper = (overrides: (inner: StateMachine) => Partial<StateMachine> = () => ({})) =>
@@ -62,14 +63,14 @@ test.each([7, 8])('a throw also rolls back the state of the wrapper, in a log th
     };
   });
   const storage = memoryStorage(new MemoryStorage());
-  const old = group('list', multiPaxos({ format }), list(1 << 20), counting);
+  const old = group('list', multiPaxos(settingsFor(format)), list(1 << 20), counting);
   const before = await startSingleNode(storage, old);
   await before.of(old).submit('a');
   await before.stop();
+  endLegacyFormat();
 
   const wrapped = group('list', multiPaxos(), list(), counting);
   const client = (await startSingleNode(storage, wrapped)).of(wrapped);
-  await client.upgrade();
   await outcomesOf(client, ['b', 'throw', 'c']);
   expect(await client.query('all')).toEqual([3, ['a', 'b', 'c']]);
 });
@@ -85,7 +86,7 @@ test.each([6, 7])('in format %i a wrapped value is never copied after a command,
     },
     read: () => 0,
   });
-  const wrapped = group('keeping', multiPaxos({ format }), keeping, wrapper());
+  const wrapped = group('keeping', multiPaxos(settingsFor(format)), keeping, wrapper());
   const client = (await startSingleNode(wrapped)).of(wrapped);
   expect([await client.submit('store'), await client.submit('store')]).toEqual([false, true]);
 });

@@ -13,11 +13,12 @@ export const formatAsAsked = (isUpgraded: () => boolean): Invariant => ({
     return {
       traces: ['apply'],
       traced: (_node, event) => {
-        const { entry, slot } = event as ApplyEvent;
-        if (entry.type !== EntryType.Batch || isUpgraded()) return;
+        const { entry, slot, late } = event as ApplyEvent;
+        if (entry.type !== EntryType.Barrier || late || isUpgraded()) return;
         const format = formatOf(entry) ?? 1;
         first ??= format;
-        if (format !== first) report(`slot ${slot} has format ${format}, in a log of format ${first}, and nobody asked for that`);
+        // A leader that has not executed the log yet names a lower format, which has no effect.
+        if (format > first) report(`slot ${slot} has format ${format}, in a log of format ${first}, and nobody asked for that`);
       },
     };
   },

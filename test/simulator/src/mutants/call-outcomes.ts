@@ -70,8 +70,8 @@ export const callOutcomeMutants: readonly Mutant[] = [
   {
     name: 'format-switches-by-itself',
     file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/barrier-entry-proposer.ts',
-    find: 'if (end === 0 && this.#format < options.format)',
-    replace: 'if (this.#format < options.format)',
+    find: 'if (end === 0)',
+    replace: 'if (end === 0 || this.#format < options.format)',
     breaks: 'a log keeps its format until an upgrade is requested',
     protocol: 'multi-paxos-upgraded',
   },

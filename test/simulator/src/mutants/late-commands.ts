@@ -54,8 +54,8 @@ export const lateCommandMutants: readonly Mutant[] = [
   {
     name: 'asked-before-the-last-moment',
     file: leaderAge,
-    find: 'return isExpired && this.barrier.firstBallot !== undefined;',
-    replace: 'return this.barrier.firstBallot !== undefined;',
+    find: 'return isExpired;',
+    replace: 'return true;',
     breaks: 'a query for the outcome of commands is proposed only after they have expired',
   },
   {

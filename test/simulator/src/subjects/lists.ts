@@ -21,6 +21,7 @@ import {
 } from '@synod/core/simulation';
 import { multiPaxosPhrases } from '@synod/core/tracing';
 import { logStorage } from '@synod/storage-file/log';
+import { PREVIOUS_FORMAT } from '../../../../packages/core/dist/replication/log/entry.js';
 import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
 import { logTime } from '../../../../packages/core/dist/simulation/invariants/log-time-monotone.js';
 import { multiPaxosCoverage } from '../../../../packages/core/dist/simulation/invariants/multi-paxos/coverage.js';
@@ -114,7 +115,7 @@ export const upgradedListOn = (placed: Topology): Subject<ListClient & Upgradabl
     group: (parts) =>
       group(
         'list',
-        multiPaxos({ ...small(placed), ...(parts.incarnation === 1 && { format: 1 }) }),
+        multiPaxos({ ...small(placed), ...(parts.incarnation === 1 && { format: PREVIOUS_FORMAT }) }),
         stateMachine(() => new RecordingMachine(parts.recorder)),
         localReplica(false),
       ),
@@ -150,7 +151,7 @@ export const operatedListOn = (placed: Topology): Subject<ListClient & AdminClie
   const isOld = ({ id, incarnation }: NodeParts): boolean => incarnation === 1 && placed.nodes.includes(id);
   return {
     ...changingListOn(placed),
-    group: (parts) => replicated({ ...settings, ...(isOld(parts) && { format: 1 }) }, majority)(parts),
+    group: (parts) => replicated({ ...settings, ...(isOld(parts) && { format: PREVIOUS_FORMAT }) }, majority)(parts),
     besides: (parts) => [observeUpgrades(parts)],
     operate: sendOperatorRequests,
   };

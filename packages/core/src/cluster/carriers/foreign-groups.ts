@@ -19,7 +19,7 @@ const parse = (advertised: string): readonly GroupPlacement[] =>
     .filter((names) => names.every(isPlainName))
     .map(([name = '', ...members]) => ({ name, members }));
 
-export const groupListIn = (addresses: readonly PeerAddress[]): string | undefined => addresses.find(({ node }) => node === GROUPS)?.at;
+const groupListIn = (addresses: readonly PeerAddress[]): string | undefined => addresses.find(({ node }) => node === GROUPS)?.at;
 
 /** Returns the groups that a client listed among its `addresses`, or undefined if it listed none. */
 export const groupsOfClient = (addresses: readonly PeerAddress[]): ReadonlySet<string> | undefined => {

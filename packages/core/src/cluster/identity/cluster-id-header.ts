@@ -2,7 +2,6 @@ import { decodeField, encodeField } from '../../encoding/field-bytes.js';
 import { ascii, flag, structure, trailing } from '../../encoding/field-codecs.js';
 import { hash32 } from '../../encoding/hash32.js';
 import type { HandshakeMessage } from '../../transport/cluster-handshake-interface.js';
-import { DIRECTORY_GROUP_ID, gossipWire } from '../messages/directory.js';
 import { type BootstrapSet, bootstrapSetField } from './founding-nodes.js';
 
 /**
@@ -20,7 +19,7 @@ interface HeaderDetails {
   readonly isKnown: boolean;
   /** The nodes that had met when the cluster got its id or, while the sender has no id, the voting nodes that it has met so far. */
   readonly founding: BootstrapSet;
-  /** True if the sender has restored data, and no id yet. Releases up to 0.13 neither send nor read it. */
+  /** True if the sender has restored data, and no id yet. */
   readonly isRestored?: boolean | undefined;
 }
 
@@ -36,19 +35,12 @@ const field = structure<ClusterIdHeader>({ identity: ascii, more: trailing(detai
 /** The group id that marks a message in a frame as the cluster-id header. No other group has it. */
 const HEADER_GROUP_ID = hash32('@introduction/1');
 
-/** Until it has received a header from a peer, 0.13 disguises its own as the gossiped address of this pseudo node. */
-const PSEUDO_NODE = '@';
-
 /** Encodes a cluster-id header as the first message of a frame. */
 export const encodeHeader = (header: ClusterIdHeader): HandshakeMessage => ({ group: HEADER_GROUP_ID, bytes: encodeField(field, header) });
 
-/** Extracts the cluster-id header from a message, in either encoding. Returns undefined for any other message. Throws `MalformedError`. */
-export const clusterIdHeaderIn = ({ group, bytes }: HandshakeMessage): Uint8Array | undefined => {
-  if (group === HEADER_GROUP_ID) return bytes;
-  if (group !== DIRECTORY_GROUP_ID) return undefined;
-  const [address] = decodeField(gossipWire, bytes).places;
-  return address?.node === PSEUDO_NODE ? Uint8Array.from(address.at, (character) => character.charCodeAt(0)) : undefined;
-};
+/** Extracts the cluster-id header from a message. Returns undefined for any other message. */
+export const clusterIdHeaderIn = ({ group, bytes }: HandshakeMessage): Uint8Array | undefined =>
+  group === HEADER_GROUP_ID ? bytes : undefined;
 
 /** Decodes a cluster-id header. Throws `MalformedError` on invalid input. */
 export const decodeClusterIdHeader = (bytes: Uint8Array): ClusterIdHeader => decodeField(field, bytes);

@@ -48,13 +48,7 @@ export interface GroupsUnavailable {
   readonly stranded: StrandedGroups;
 }
 
-/** A node-local message that makes this node find out whether `nodes` run a release before 0.13. */
-export interface ProbeReleases {
-  readonly kind: 'probeReleases';
-  readonly nodes: readonly string[];
-}
-
-export type MissingGroupsMessage = MissingGroupsRequest | MissingGroupsResponse | GroupsUnavailable | ProbeReleases;
+export type MissingGroupsMessage = MissingGroupsRequest | MissingGroupsResponse | GroupsUnavailable;
 
 const groups = list(ascii, 1);
 const fingerprints = trailing(list(u32, 4));

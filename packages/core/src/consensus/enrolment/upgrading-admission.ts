@@ -3,7 +3,7 @@ import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { index, message, since } from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { formatAnnouncing, impliesCapability } from '../../replication/peer-capabilities.js';
+import { FORMATLESS } from '../../replication/format-rules.js';
 import type { AdmissionState } from './admission-log.js';
 import type { AdmissionMessage, DataDirectoryRecorded, RecordDataDirectory } from './messages.js';
 import { type AdmittedAmong, VoterAdmission } from './voter-admission.js';
@@ -50,7 +50,7 @@ export class UpgradingAdmission extends VoterAdmission {
    */
   readonly #supporters = new Set<string>();
 
-  /** Without an `upgrader` this node announces nothing, so no member proposes an upgrade. */
+  /** `upgrader` is undefined if the state machine is not a value, and so has no format. */
   constructor(
     context: ActorContext,
     effects: Effects<AdmissionMessage | SupportedFormat>,
@@ -69,11 +69,11 @@ export class UpgradingAdmission extends VoterAdmission {
   }
 
   announced({ format }: SupportedFormat, { node }: Address): void {
-    if (impliesCapability(format, 'trackedValues')) this.#supporters.add(node);
+    if (format >= FORMATLESS.upgraded) this.#supporters.add(node);
   }
 
   override enrol(request: RecordDataDirectory, sender: Address): void {
-    if (this.upgrader !== undefined) this.#effects.send(sender, { kind: 'supportedFormat', format: formatAnnouncing('trackedValues') });
+    if (this.upgrader !== undefined) this.#effects.send(sender, { kind: 'supportedFormat', format: FORMATLESS.upgraded });
     super.enrol(request, sender);
   }
 

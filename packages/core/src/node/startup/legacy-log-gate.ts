@@ -65,10 +65,10 @@ export class LegacyLogGate {
   get wait(): LegacyLogWait | undefined {
     if (!this.isWaiting) return undefined;
     const groups = this.#legacyLogs.map(({ name }) => name);
-    const formats = [...new Set(this.#legacyLogs.map(({ format }) => format))].join(' or ');
+    const formats = this.#legacyLogs.map(({ format }) => format);
     const nodes = this.#awaitedNodes;
-    const reason = `the log of ${formatGroupNames(groups)} has format ${formats}, and takes no commands until all members run this release. Waiting for ${nodes.join(', ')}`;
-    return { groups, nodes, reason, advice: ADVICE };
+    const reason = `the log of ${formatGroupNames(groups)} has format ${[...new Set(formats)].join(' or ')}, and takes no commands until all members run this release. Waiting for ${nodes.join(', ')}`;
+    return { groups, formats, nodes, reason, advice: ADVICE };
   }
 
   isSwitchable(group: string): boolean {

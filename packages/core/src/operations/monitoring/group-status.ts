@@ -29,6 +29,8 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
   // A node that is cut off would take the other replicas for silent.
   const clientsRefusedBy = obstacle === undefined ? groupStatusInputs.clientsRefusedBy(resolved.group.name) : [];
   const mismatch = obstacle === undefined ? undefined : groupStatusInputs.peers.all('otherFrameSize')[0]?.[1];
+  const { legacyLogWait } = groupStatusInputs;
+  const format = legacyLogWait?.formats[legacyLogWait.groups.indexOf(resolved.group.name)];
   return Object.assign(status, {
     protocol: resolved.protocol.name,
     roles: Object.keys(gauges),
@@ -38,6 +40,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
       ({ isNew: true } satisfies ProtocolStatus)),
     ...(lackedBy.length > 0 && ({ lackedBy } satisfies ProtocolStatus)),
     ...(clientsRefusedBy.length > 0 && ({ clientsRefusedBy } satisfies ProtocolStatus)),
+    ...(format !== undefined && ({ format } satisfies ProtocolStatus)),
     ...(mismatch && ({ 'synod:peerFrameBytes': mismatch.ofPeer } satisfies ProtocolStatus)),
   } satisfies ClosedGroupStatus);
 };

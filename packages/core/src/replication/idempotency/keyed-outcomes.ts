@@ -1,7 +1,6 @@
 import { concatBytes } from '../../encoding/concat-bytes.js';
 import { RefusedError } from '../../errors.js';
 import { decodeOutcomes, encodeOutcomes, type Outcome, WITHHELD } from '../log/batch-encoding.js';
-import { isUndecodable } from '../undecodable-calls.js';
 import { keyReusedError } from './key-rules.js';
 
 /*
@@ -31,11 +30,6 @@ export const withheldInPlaceOf = (outcome: Outcome): Outcome => {
 
 /** Returns what the caller of a command with a key receives: the outcome of the run that had the key, or a refusal. */
 export const outcomeOfKeyed = (outcome: Outcome): Outcome | RefusedError => {
-  if (isUndecodable(outcome))
-    return new RefusedError(
-      'NEWER_VERSION',
-      'idempotencyKey needs log format 11, which is not active yet; nothing happened. Run this version of Synod on every node, and then "synod upgrade"',
-    );
   if (!isMarked(outcome)) return outcome;
   if (outcome.bytes[1] === Reason.Repeated) return decodeOutcomes(outcome.bytes.subarray(2))[0];
   if (outcome.bytes[1] === Reason.Reused) return keyReusedError();

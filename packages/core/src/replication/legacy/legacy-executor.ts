@@ -1,4 +1,3 @@
-import { UNDECODABLE_QUERY } from '../../status/legacy-message-parsing.js';
 import { type CommandFailure, describeCommandPosition, noEffectMessage, rollBackAfterThrow, stateNotKeptError } from '../apply-errors.js';
 import { encodeResults, type Refusals, refusePromise, UNDECODABLE_RESULTS } from '../batch-results.js';
 import { CapturedResults } from '../captured-results.js';
@@ -84,7 +83,6 @@ export class LegacyExecutor implements Executor {
 
   query(bytes: Uint8Array): Outcome {
     const { machine, codecs } = this.parts;
-    if (this.#isTooNew(codecs.query, bytes)) return { ok: false, bytes: utf8.encode(UNDECODABLE_QUERY) };
     const query = codecs.query.decode(bytes);
     const answer = machine.query(query);
     if (this.#rules !== 'exact' || isPreservedByCodec(codecs.answer, answer)) return { ok: true, bytes: codecs.answer.encode(answer) };

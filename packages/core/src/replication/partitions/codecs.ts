@@ -110,7 +110,6 @@ export const partitionCodec = (inner: Codec<unknown>): Codec<PartitionCall> => {
       olderLogs: {
         codec: partitionCodec(olderLogs.codec) as Codec<unknown>,
         cannotHold: (bytes) => findTrailer(bytes) >= 0 && olderLogs.cannotHold(payloadOf(bytes)),
-        downgrade: (bytes) => encodeSingle(olderLogs.downgrade(payloadOf(bytes)), partitionOf(bytes)),
       },
     }),
   };

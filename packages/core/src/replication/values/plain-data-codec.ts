@@ -14,10 +14,10 @@ const ALLOWED_TYPES_HINT =
   'Allowed are numbers, strings, booleans, null, bigints of 64 bits, Date, typed arrays such as Uint8Array, and arrays and objects of these. Nothing happened';
 
 /**
- * How a `Map` or `Set` is sent: unchanged (`exact`); a `Map` as a plain object and a `Set` not at all (`maps as objects`); never
- * (`refused`); or only once the log is upgraded (`after upgrade`).
+ * How a `Map` or `Set` is sent: unchanged (`exact`); a `Map` as a plain object and a `Set` not at all (`maps as objects`); or never
+ * (`refused`).
  */
-export type CollectionPolicy = 'exact' | 'maps as objects' | 'refused' | 'after upgrade';
+export type CollectionPolicy = 'exact' | 'maps as objects' | 'refused';
 
 /**
  * Returns a validating `msgpack` codec for values from callers. A value with a part that encoding would lose is refused with `RefusedError`
@@ -157,8 +157,6 @@ const findLossInObject = (value: object, byteBudget: ByteBudget): string | undef
   if (value instanceof Date) return undefined;
   if (value instanceof Map || value instanceof Set) {
     if (byteBudget.collections === 'exact') return findLossInCollection(value, byteBudget);
-    if (byteBudget.collections === 'after upgrade')
-      return ` is a ${value instanceof Map ? 'Map' : 'Set'} (the log of this group has an older format: call upgrade() first)`;
     if (value instanceof Map) return findLossInMap(value, byteBudget);
   }
   // Refuse types that would be decoded as an array, because an `apply` that expects the original type would stop every replica.

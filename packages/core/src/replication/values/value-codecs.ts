@@ -57,12 +57,6 @@ export const argumentCodec = (subject: string): Codec<unknown> => {
     olderLogs: {
       codec: plainData(subject, 'refused'),
       cannotHold: isMarked,
-      downgrade(bytes) {
-        const value = decode(bytes);
-        // A log below format 8 cannot hold a `Map`.
-        checkSendable(value, subject, undefined, 'after upgrade');
-        return plain.encode(value);
-      },
     },
   };
 };

@@ -52,14 +52,8 @@ describe('a new leader', () => {
       expect(t.proposed().map(formatOf)).toEqual([NEWEST_FORMAT]);
     });
 
-    test('uses format 1, whose entries have no ballot or deadline, if the nodes support no later one', () => {
-      const t = waiting()
-        .receive(requestOf(2, { until: 5 }))
-        .supportFormat(1)
-        .beat(14);
-      expect(t.proposed().map(({ type, firstBallot, until }) => [type, firstBallot, until])).toEqual(
-        [EntryType.Noop, EntryType.Batch, EntryType.Batch].map((type) => [type, undefined, undefined]),
-      );
+    test('uses format 11 even if the nodes support only an earlier one', () => {
+      expect(waiting().supportFormat(1).beat(14).proposed().map(formatOf)[0]).toBe(11);
     });
   });
 });
@@ -273,10 +267,10 @@ describe('an idle leader stays active', () => {
   });
 
   test('after a switch of the format', () => {
-    const t = LeaderBench.active({ learner: { format: 4 } })
+    const t = LeaderBench.active({ learner: { format: 11 } })
       .quiesce()
-      .receive(learnerStateOf({ format: 5 }));
-    expect([t.isQuiescent, t.proposed().map(formatOf)]).toEqual([false, [5]]);
+      .receive(learnerStateOf({ format: 12 }));
+    expect([t.isQuiescent, t.proposed().map(formatOf)]).toEqual([false, [12]]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { Leader, Proposals } from '@synod/core/multi-paxos';
 import { describe, expect, test, vi } from 'vitest';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
-import { formatOf, NEWEST_FORMAT, VERSIONS_FORMAT, versionOf } from '../../../../../packages/core/src/replication/log/entry.js';
+import { formatOf, NEWEST_FORMAT, versionOf } from '../../../../../packages/core/src/replication/log/entry.js';
 import { changingTo, configurationOf, membershipViewOf, settledAt } from '../../fixtures.js';
 import { RoleBench } from '../../role-bench.js';
 import { ALL_ACCEPTORS, LeaderBench, learnerStateOf, requestOf } from './leader-bench.js';
@@ -11,24 +11,33 @@ const inFormat = (format: number) => LeaderBench.active({ learner: { format } })
 
 describe('the format of the log', () => {
   test('is switched on request once every node supports the newest, and the reply names the others', () => {
-    const t = inFormat(4)
+    const t = inFormat(11)
       .supportFormat(NEWEST_FORMAT, 'ab')
       .supportFormat(NEWEST_FORMAT - 1, 'c')
       .receive(SWITCH_FORMAT);
     expect([t.proposed(), t.take('synod:formatStatus')]).toEqual([
       [],
-      [{ kind: 'synod:formatStatus', format: 4, missing: ['c'], to: 'proposer@p' }],
+      [{ kind: 'synod:formatStatus', format: 11, missing: ['c'], to: 'proposer@p' }],
     ]);
     t.supportFormat(NEWEST_FORMAT).receive(SWITCH_FORMAT).receive(SWITCH_FORMAT);
     expect(t.proposed().map(formatOf)).toEqual([NEWEST_FORMAT]);
   });
 
   test('follows the newest format that any learner has executed', () => {
-    const t = inFormat(4)
-      .progress('b', 11, { format: 5 })
-      .receive(learnerStateOf({ format: 6 }))
-      .progress('c', 11, { format: 5 });
-    expect(t.proposed().map(formatOf)).toEqual([5, 6]);
+    const t = inFormat(11)
+      .progress('b', 11, { format: 12 })
+      .receive(learnerStateOf({ format: 12 }))
+      .progress('c', 11, { format: 11 });
+    expect(t.proposed().map(formatOf)).toEqual([12]);
+  });
+
+  test('is not switched from a legacy format by a candidate that learns of a node which cannot read the result', () => {
+    const leads = (reported: number): boolean => {
+      const t = new LeaderBench({ learner: { format: 10 } });
+      const prepare = t.campaign();
+      return t.supportFormat(reported, 'c').promise(prepare, 'a').promise(prepare, 'b').proposed().length > 0;
+    };
+    expect([leads(10), leads(11)]).toEqual([false, true]);
   });
 
   test('is switched by the leader, to which a follower forwards the request', () => {
@@ -51,16 +60,6 @@ describe('a new version of the state machine', () => {
   test('waits for the operator if a learner requires that', () => {
     const t = announce(LeaderBench.active().supportFormat(NEWEST_FORMAT), 'abc', true);
     expect([t.proposed(), t.receive(SWITCH_FORMAT).proposed().map(versionOf)]).toEqual([[], [2]]);
-  });
-
-  test('first switches an older log to a format with versions, once every node supports that', () => {
-    const t = announce(inFormat(4).supportFormat(VERSIONS_FORMAT, 'ab'), 'abc');
-    expect(t.proposed()).toEqual([]);
-    const entries = announce(t.supportFormat(VERSIONS_FORMAT), 'c').proposed();
-    expect(entries.map((entry) => [formatOf(entry), versionOf(entry)])).toEqual([
-      [VERSIONS_FORMAT, undefined],
-      [VERSIONS_FORMAT, 2],
-    ]);
   });
 });
 

@@ -13,6 +13,7 @@ import type {
 import { InFlightBatches } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
+import { settingsFor } from '../../../../support/legacy-format.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
 
 const count = (applied: readonly string[], command: string): number => applied.filter((one) => one === command).length;
@@ -84,11 +85,9 @@ describe('a command', () => {
 
   test.each([
     ['late', NEWEST_FORMAT],
-    // Format 1 has no deadlines, so other copies of the request never expire.
-    ['late', 1],
     ['too many outstanding', NEWEST_FORMAT],
   ] as const)('stays pending if one copy is rejected as "%s", because another may be executed (format %i)', (status, format) => {
-    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: { format } });
+    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: settingsFor(format) });
     const x = t.submit('B', 'x');
     const requests = t.hold('B→A', 'request');
     const { session, seq, until } = (requests[0] as Envelope).message as Request;

@@ -3,7 +3,6 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { ResultDigests } from '../../../replication/divergence/digest-log.js';
 import { formatSlots } from '../../../replication/divergence/divergence-report.js';
-import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { LearnerGauges } from '../../../status/log-gauges.js';
 import { Kind } from '../messages/kinds.js';
 import type { DigestMismatch, MultiPaxosMessage, ProgressReport, SuspectedLearnerResumed } from '../messages.js';
@@ -33,7 +32,6 @@ export class DivergenceDetector {
   readonly #slots: Readonly<Record<Part, DigestTable<number>>>;
   readonly #states: DigestTable<string>;
   readonly #reportDifference: ReportDifference;
-  #reportedFormat = 1;
   /** The slot after each learner's last report. */
   readonly #reportedEnd = new Map<string, number>();
   /** The position at which two learners' states last matched. A later divergence is reported as starting here. */
@@ -58,8 +56,7 @@ export class DivergenceDetector {
     this.#reportDifference = differenceReporter(context, effects);
   }
 
-  onProgressReport({ format = 1, answers, writes, ofCopy }: ProgressReport, { node }: Address): void {
-    this.#reportedFormat = format;
+  onProgressReport({ answers, writes, ofCopy }: ProgressReport, { node }: Address): void {
     if (answers !== undefined) this.onDigests(node, { ...answers, writes });
     if (ofCopy !== undefined) this.#onDigestsOfCopy(node, ofCopy);
     this.recheck();
@@ -157,7 +154,7 @@ export class DivergenceDetector {
     const others = nodes.filter((node) => node !== own);
     if (this.membershipView.learners.includes(own))
       this.effects.send(this.context.address('learner'), { kind: Kind.digestMismatch, from, to, others, finding, copies });
-    else if (impliesCapability(this.#reportedFormat, 'stateHashes')) this.writeMark?.();
+    else this.writeMark?.();
   }
 
   #coolDown(): void {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { beginOf } from '../../../../../../packages/core/src/consensus/ballot.js';
 import { genesis } from '../../../../../../packages/core/src/consensus/membership/configuration-helpers.js';
 import { clusterOf, eras, expectServes, lastEra, leaders } from '../../../membership-helpers.js';
-import { ScriptedCluster } from '../../../scripted-cluster.js';
+import type { ScriptedCluster } from '../../../scripted-cluster.js';
 
 // Quorum changes, checked by all membership invariants. (`consensus/RULES.md` §4.5)
 
@@ -103,19 +103,6 @@ describe('a change of quorums', () => {
       'the nodes that stay (A, B, C) would not be both a quorum and a majority of the new members',
     );
     expect(change(t, { add: ['D', 'E'], quorums: weighted({ weights: { A: 9, B: 1, C: 1, D: 1, E: 1 } }) })).toBe('done');
-  });
-
-  test('waits until every node runs a release that supports it', () => {
-    const t = new ScriptedCluster({ topology: colocated(['A', 'B', 'C']), newcomers: [], options: { format: 3 } })
-      .deliverAll()
-      .elect('A')
-      .runFor(500);
-    t.configure({}).restart('A').restart('C').runFor(6000);
-    const ticket = t.changeMembers('A', { quorums: counts({ phase1: 3, phase2: 1 }) });
-    t.runFor(3000);
-    expect(t.outcome(ticket)).toBeUndefined();
-    t.restart('B').runFor(8000);
-    expect(t.outcome(ticket)).toBe('done');
   });
 
   test('to a rule that a node does not know keeps that node from voting and leading, and it reports why', () => {

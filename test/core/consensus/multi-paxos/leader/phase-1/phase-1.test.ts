@@ -155,13 +155,6 @@ describe('a new leader', () => {
     expect(firstSlot(t.elect())).toBe(40);
   });
 
-  test('postpones the next Prepare while the chunks of a promise arrive', () => {
-    const t = new LeaderBench();
-    const prepare = t.campaign();
-    expect(t.timers.scout).toBe(DEFAULTS.retry / 2);
-    expect(t.promise(prepare, 'b', { chunk: 0, chunks: 3 }).timers.scout).toBe(DEFAULTS.retry);
-  });
-
   test('of an unsettled era needs a quorum of promises in both eras', () => {
     const t = new RoleBench('leader');
     const membershipView = membershipViewOf();

@@ -47,14 +47,14 @@ describe('a promise fetcher', () => {
   });
 });
 
-test('a candidate polls a voter that sends windows, and keeps its backoff towards one that sends its whole promise', () => {
+test('a candidate polls a voter that sends windows, and keeps its backoff towards the others', () => {
   const t = new LeaderBench();
   const prepare = t.campaign();
   const requests = () => t.take('prepare').map(({ to, chunk }) => `${to} ${chunk}`);
-  t.promise(prepare, 'b', { chunks: 9, windowEnd: 1, nextBytes }).promise(prepare, 'c', { chunks: 9 });
+  t.promise(prepare, 'b', { chunks: 9, windowEnd: 1, nextBytes });
   expect(requests()).toEqual(['acceptor@b 1']);
   expect(t.timers.scout).toBe(DEFAULTS.heartbeat);
-  t.now += DEFAULTS.retry - 1;
+  t.now += DEFAULTS.retry / 2 - 1;
   t.fire('scout');
   expect(requests()).toEqual(['acceptor@b 0']);
   t.now += 1;

@@ -6,15 +6,7 @@ import type { Phase2Context } from '../../../../../../packages/core/src/consensu
 import type { Phase2 } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/proposals.js';
 import type { LearnerState } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
-import {
-  barrierEntry,
-  type Entry,
-  formatOf,
-  GIVEN_UP_FORMAT,
-  NEWEST_FORMAT,
-  VERSIONS_FORMAT,
-  versionOf,
-} from '../../../../../../packages/core/src/replication/log/entry.js';
+import { barrierEntry, type Entry, formatOf, NEWEST_FORMAT, versionOf } from '../../../../../../packages/core/src/replication/log/entry.js';
 import { addressOf, ballotOf, entryOf } from '../../../fixtures.js';
 import { ABC_PLACEMENT, Phase2Bench } from '../phase-2-bench.js';
 
@@ -53,9 +45,8 @@ describe('the barrier of a leader', () => {
   };
   const formats = (...all: number[]): readonly Entry[] => all.map((format) => barrierEntry(0, '1.a', format));
 
-  test('uses the newest recovered format, but not the format of abandoned commands before that is executed', () => {
-    expect(barrierOf(formats(3, 2), 2).barrier.format).toBe(3);
-    expect(barrierOf(formats(GIVEN_UP_FORMAT), 1).barrier.format).toBe(GIVEN_UP_FORMAT - 1);
+  test('names format 11 in a legacy log, and adopts no recovered format before that is executed', () => {
+    expect([3, NEWEST_FORMAT].flatMap((format) => barrierOf(formats(format), 1).proposed().map(formatOf))).toEqual([11, 11]);
   });
 
   test('waits for the supported formats only in an empty log', () => {
@@ -68,7 +59,6 @@ describe('the barrier of a leader', () => {
     t.barrier.chooseFormat({ common: 3, allAgree: true });
     t.missing.clear();
     t.barrier.chooseFormat({ common: 3, allAgree: false });
-    t.barrier.activateVersion(3);
     expect(t.proposed()).toEqual([]);
     t.barrier.chooseFormat({ common: 3, allAgree: true });
     expect(t.proposed().map((entry) => [formatOf(entry), versionOf(entry)])).toEqual([[NEWEST_FORMAT, 3]]);
@@ -76,7 +66,7 @@ describe('the barrier of a leader', () => {
     t.missing.add('c');
     t.barrier.chooseFormat({ common: 4, allAgree: true });
     expect(t.proposed()).toEqual([]);
-    const afterTimeout = [1, 4, VERSIONS_FORMAT].flatMap((common) => {
+    const afterTimeout = [4, 11].flatMap((common) => {
       const late = barrierOf([], 0, {}, common);
       late.missing.add('c');
       late.leader.now = 10_000;
@@ -84,20 +74,13 @@ describe('the barrier of a leader', () => {
       return late.proposed().map((entry) => [formatOf(entry), versionOf(entry)]);
     });
     expect(afterTimeout).toEqual([
-      [undefined, undefined],
-      [4, undefined],
-      [VERSIONS_FORMAT, 3],
+      [11, 3],
+      [11, 3],
     ]);
   });
 
-  test('includes no version if the format has none, or if that version is already active', () => {
-    const old = barrierOf([], 0, { format: VERSIONS_FORMAT - 1 });
-    old.barrier.chooseFormat({ common: 3, allAgree: true });
-    expect(old.proposed().map(versionOf)).toEqual([undefined]);
-    old.barrier.activateVersion(3);
-    expect(old.proposed()).toEqual([]);
-    const newest = barrierOf(formats(GIVEN_UP_FORMAT), 1);
-    newest.barrier.switchFormatTo(VERSIONS_FORMAT);
+  test('includes no version that is already active', () => {
+    const newest = barrierOf(formats(NEWEST_FORMAT), 1);
     newest.proposed();
     for (const version of [2, 2, 1]) newest.barrier.activateVersion(version);
     expect(newest.proposed().map(versionOf)).toEqual([2]);

@@ -1,13 +1,13 @@
 import { colocated, type UnknownOutcomeError } from '@synod/core';
 import type { Envelope } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import type { Reply, Request } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { withDefaults } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import {
   type ProposalDeadline,
   ProposalDeadlines,
 } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/proposal-deadlines.js';
-import { ScriptedCluster, START_TIME_MS } from '../../../scripted-cluster.js';
+import { settingsFor } from '../../../../../support/legacy-format.js';
+import { ScriptedCluster } from '../../../scripted-cluster.js';
 
 const slotsOf = (t: ScriptedCluster, first: number, count: number): (string | undefined)[] =>
   Array.from({ length: count }, (_, i) => t.slot(first + i));
@@ -147,13 +147,6 @@ describe('a command with an unknown outcome and a settling time (`settledIn`)', 
     expect(requests.length).toBeLessThan(20);
   });
 
-  test('has no settling time in log format 1, which has no deadlines', () => {
-    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: { ...options, format: 1 } });
-    const x = t.submit('B', 'x', 1000);
-    t.lose('*→*').cut('B→*').runFor(1100);
-    expect(t.outcomeOf(x)).toMatchObject({ code: 'UNKNOWN_OUTCOME', settledIn: undefined });
-  });
-
   test('expires in time under the maximum clock drift, and has a finite deadline even if its caller has none', () => {
     const { clockDrift, election } = withDefaults(options);
     const deadlines = new ProposalDeadlines({ clockDrift, election });
@@ -169,28 +162,6 @@ describe('a command with an unknown outcome and a settling time (`settledIn`)', 
     // A report from an earlier leader is ignored.
     expect(deadlines.recordLeaderClock({ ballot: '1.B', time: 9000, format: 7 }, 10)).toBe(false);
     expect(deadlines.toLeaderDeadline(0)?.until).toBe(5000);
-  });
-
-  test('is retried without a deadline if it was first sent without one, before log time was known', () => {
-    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: { ...options, format: 1 } });
-    const x = t.submit('B', 'x', 200);
-    t.lose('*→*').cut('B→*').runFor(5000).heal();
-    const nothing = new Uint8Array(0);
-    // The log has a newer format now.
-    const reply = {
-      kind: 'reply',
-      session: 0,
-      seq: 0,
-      status: 'executed',
-      index: 0,
-      nonce: nothing,
-      results: nothing,
-      time: START_TIME_MS,
-    } as const;
-    t.send('A→B', 'learner', 'proposer', reply satisfies Reply);
-    t.retry(x);
-    const [request] = t.hold('B→A', 'request');
-    expect(((request as Envelope).message as Request).until).toBeUndefined();
   });
 
   test('is refused if only the request to open a session was sent', () => {
@@ -244,7 +215,7 @@ describe('S4.9: a vote of a minority that outlives its leader', () => {
 describe('S4.10: an old barrier that is recovered above the barrier of a later leader', () => {
   /** Only A votes for its second barrier and for z. B leads with C until the client of z has timed out, and then A returns. */
   const foundAgain = (format: number): ScriptedCluster => {
-    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: { format } });
+    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: settingsFor(format) });
     for (const command of ['p', 'q']) {
       t.submit('A', command);
       t.wait(1).lose('*→*');
@@ -264,7 +235,7 @@ describe('S4.10: an old barrier that is recovered above the barrier of a later l
     expect(foundAgain(5).applied('C')).toEqual(['hello from A', 'hello from B', 'w']);
   });
 
-  test('revives them only in an older log format, for compatibility with older releases', () => {
+  test('revives them only in a log below format 5, as that format replays', () => {
     expect(foundAgain(4).applied('C')).toEqual(['hello from A', 'hello from B', 'w', 'z']);
   });
 });
@@ -272,11 +243,8 @@ describe('S4.10: an old barrier that is recovered above the barrier of a later l
 const TEN_MINUTES_MS = 600_000;
 const ALL = ['A', 'B', 'C'];
 
-test.each([
-  ['', {}],
-  [', also in a log that a setting keeps at format 4', { format: 4 }],
-])('a freshly restarted leader does not propose an expired request to its predecessor%s', (_, format) => {
-  const options = { ...format, election: { min: 400, max: 2000 } };
+test('a freshly restarted leader does not propose an expired request to its predecessor', () => {
+  const options = { election: { min: 400, max: 2000 } };
   const clocks = { A: TEN_MINUTES_MS, B: TEN_MINUTES_MS, C: TEN_MINUTES_MS };
   const t = ScriptedCluster.withLeader('A', ['A', 'C'], { clocks, options });
   // Log time is ahead of all clocks from now on.

@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { NodeInfoPoller } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peers/node-info-poller.js';
 import type { MultiPaxosMessage } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { PendingFormatUpgrade } from '../../../../../../packages/core/src/consensus/multi-paxos/proposer/pending-format-upgrade.js';
-import { type Entry, formatOf, NEWEST_FORMAT } from '../../../../../../packages/core/src/replication/log/entry.js';
+import { type Entry, formatOf, NEWEST_FORMAT, PREVIOUS_FORMAT } from '../../../../../../packages/core/src/replication/log/entry.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
 
 const formatAt = (t: ScriptedCluster, node: string): unknown => t.gauges(node, 'learner').format;
 
 /** Returns a cluster whose log was created by nodes that support no newer format. */
-const old = (format = 1): ScriptedCluster => ScriptedCluster.withLeader('A', ['A', 'B'], { options: { format } });
+const old = (format = PREVIOUS_FORMAT): ScriptedCluster => ScriptedCluster.withLeader('A', ['A', 'B'], { options: { format } });
 
 /** Upgrades the nodes to the current release, one at a time. */
 const replaced = (t: ScriptedCluster, ...nodes: string[]): ScriptedCluster => {
@@ -34,7 +34,7 @@ describe('the format of a log', () => {
 
   test.each([
     ['the newest', NEWEST_FORMAT],
-    ['an older one', 7],
+    ['an older one', PREVIOUS_FORMAT],
   ])('waits for a slow voter, and is %s if that voter supports no later one', (_, format) => {
     const t = new ScriptedCluster().form().configure({ format }).crash('C').start('C').runFor(0).cut('*→C').elect('A', 'B');
     t.runFor(3000, 'A', 'B').heal().runFor(1000);
@@ -56,11 +56,11 @@ describe('the format of a log', () => {
     const t = replaced(old(), 'C', 'B', 'A');
     t.submit('B', 'x');
     t.runFor(1000);
-    t.configure({ format: 1 }).crash('B').start('B').runFor(2000);
+    t.configure({ format: PREVIOUS_FORMAT }).crash('B').start('B').runFor(2000);
     t.submit('B', 'y');
     t.runFor(1000);
     for (const node of ['A', 'B', 'C']) {
-      expect(formatAt(t, node)).toBe(1);
+      expect(formatAt(t, node)).toBe(PREVIOUS_FORMAT);
       expect(t.applied(node).slice(-2)).toEqual(['x', 'y']);
     }
   });
@@ -73,11 +73,11 @@ describe('the format of a log', () => {
       code: 'OLD_NODES',
       message: expect.stringMatching(/^B did not confirm .*members\.change\(\{ remove: \['B'\] \}\)/),
     });
-    expect(formatAt(t, 'A')).toBe(1);
+    expect(formatAt(t, 'A')).toBe(PREVIOUS_FORMAT);
   });
 
   test('is not changed later by a call that timed out', async () => {
-    const t = replaced(old(4), 'C', 'A', 'B').wait(1000).lose('*→*').elect('A', 'B').runFor(1000);
+    const t = replaced(old(), 'C', 'A', 'B').wait(1000).lose('*→*').elect('A', 'B').runFor(1000);
     expect(t.leads('A')).toBe(true);
     // Only A votes for a command and the format switch.
     t.mute('A→B,C', 'accept').submit('A', 'x');
@@ -96,7 +96,7 @@ describe('the format of a log', () => {
       .runFor(5000, 'A', 'C');
     const slots = t.traced.filter(({ event, node }) => event === 'apply' && node === 'C').map(({ entry }) => formatOf(entry as Entry));
     expect(slots).toContain(NEWEST_FORMAT);
-    expect(['A', 'C'].map((node) => formatAt(t, node))).toEqual([4, 4]);
+    expect(['A', 'C'].map((node) => formatAt(t, node))).toEqual([PREVIOUS_FORMAT, PREVIOUS_FORMAT]);
   });
 
   test('is changed by an operator while commands are running, and the change persists', async () => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { skippedCommandsEntry } from '../../../../../../packages/core/src/replication/log/skipped-commands.js';
+import { settingsFor } from '../../../../../support/legacy-format.js';
 import { ListMachine } from '../../../list-machine.js';
 import type { RoleBench } from '../../../role-bench.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
@@ -10,7 +11,7 @@ const ALL = ['A', 'B', 'C'];
 
 /** Only A votes for `commands` and for the entry that skips "bad". All nodes crash, and B and C execute "bad" with a fixed program. */
 const abandonMark = (commands: number, format?: number): ScriptedCluster => {
-  const t = ScriptedCluster.withLeader('A', ['A'], { options: format === undefined ? {} : { format } });
+  const t = ScriptedCluster.withLeader('A', ['A'], { options: format === undefined ? {} : settingsFor(format) });
   for (const node of ALL) t.failingCommands[node] = ['bad'];
   t.submit('A', 'bad');
   t.mute('A→B,C', 'accept');

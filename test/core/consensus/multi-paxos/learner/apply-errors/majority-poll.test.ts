@@ -3,6 +3,7 @@ import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { MajorityPoll } from '../../../../../../packages/core/src/consensus/multi-paxos/learner/apply-errors/majority-poll.js';
 import { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/learner/health/health-context.js';
+import { settingsFor } from '../../../../../support/legacy-format.js';
 import { membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
@@ -87,7 +88,7 @@ describe('a batch that throws on a majority', () => {
 });
 
 test.each([9, 10])('in format %i, a node that is down delays only the first batch that throws', (format) => {
-  const t = throwing(ScriptedCluster.withLeader('A', ['A'], { options: { format } }), ...ALL).crash('C');
+  const t = throwing(ScriptedCluster.withLeader('A', ['A'], { options: settingsFor(format) }), ...ALL).crash('C');
   t.submit('A', 'bad');
   t.runFor(1000, 'A', 'B');
   for (let i = 0; i < 10; i++) {

@@ -4,6 +4,7 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import { mergeAll, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { follow } from '../../../../../support/follow.js';
+import { endLegacyFormat, settingsFor } from '../../../../../support/legacy-format.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 import { type Ledger, LedgerCluster, ledgerWith, MESSAGE_DELAY_MS, WITH_WITNESS } from './ledger-cluster.js';
 
@@ -46,15 +47,13 @@ test('with confirm: false, one replica answers alone, and its write is discarded
 });
 
 test('confirmation begins with format 11', async () => {
-  const cluster = await new LedgerCluster(undefined, { format: 10 }).boot({ a: 2 });
+  const cluster = await new LedgerCluster(undefined, settingsFor(10)).boot({ a: 2 });
   expect(await cluster.answer(cluster.on('a').charge())).toBe(2);
   cluster.run(15_000);
-  for (const id of ['a', 'b', 'c'])
-    cluster
-      .stopGracefully(id)
-      .deploy(id, id === 'a' ? 2 : 1, { format: 11 })
-      .run(2000);
-  await cluster.settle(cluster.node('b').of(cluster.program('b').group).upgrade());
+  for (const id of ['a', 'b', 'c']) cluster.stopGracefully(id);
+  endLegacyFormat();
+  for (const id of ['a', 'b', 'c']) cluster.deploy(id, id === 'a' ? 2 : 1);
+  cluster.run(2000);
   if (cluster.leader() !== 'a') await cluster.settle(cluster.node(cluster.leader()).transferLeadership({ to: 'a' }));
   expect(await cluster.answer(cluster.on('a').charge())).toBe(1);
 });
@@ -385,7 +384,7 @@ test.each([10, 11])('the messages of confirmation are sent only in format 11, wh
     decorate(role, (actor) => (mailbox$, context) => actor(mailbox$.pipe(tap(({ message }) => kinds.add(message.kind))), context)),
   );
   const fee = uniqueFees();
-  const ledger = ledgerWith(fee, { format });
+  const ledger = ledgerWith(fee, settingsFor(format));
   const cluster = new VirtualCluster({ topology: WITH_WITNESS, parts: [ledger, ...taps], mayFail: true }).startAll();
   const charge = () =>
     cluster.settle(

@@ -1,13 +1,13 @@
 import { topology } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
+import { endLegacyFormat, settingsFor } from '../../../../../support/legacy-format.js';
 import { showDataInMessages } from '../../../../../support/show-data.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
 
 showDataInMessages();
 
 const ALL = ['A', 'B', 'C'];
-const FORMAT_9 = { format: 9 };
 
 /** Makes the state machine throw at "bad" on the given nodes only. */
 const throwing = (t: ScriptedCluster, ...nodes: string[]): ScriptedCluster => {
@@ -16,7 +16,7 @@ const throwing = (t: ScriptedCluster, ...nodes: string[]): ScriptedCluster => {
 };
 
 const throwingOn = (...nodes: string[]): ScriptedCluster =>
-  throwing(ScriptedCluster.withLeader('A', ['A'], { options: FORMAT_9 }), ...nodes);
+  throwing(ScriptedCluster.withLeader('A', ['A'], { options: settingsFor(9) }), ...nodes);
 
 const listed = (t: ScriptedCluster, ...nodes: string[]): readonly string[] => nodes.map((node) => t.applied(node).slice(1).join(' '));
 
@@ -29,15 +29,17 @@ describe('in format 9, a command on which the state machine throws', () => {
     expect(listed(t, ...ALL)).toEqual(['x y', 'x y', 'x y']);
   });
 
-  test('has no effect if all nodes are killed before the log records the skip', () => {
+  test('has no effect if all nodes are killed before the log records the skip, and then switch the log', () => {
     const t = throwingOn(...ALL);
     t.mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
     t.runFor(200);
     for (const node of ALL) t.crash(node);
     t.heal();
+    endLegacyFormat();
     for (const node of ALL) t.start(node);
     t.runFor(5000).submit('A', 'y');
     t.runFor(2000);
+    expect(t.gauges('A', 'learner').format).toBe(11);
     expect(listed(t, ...ALL)).toEqual(['y', 'y', 'y']);
   });
 
@@ -225,7 +227,10 @@ describe('in format 9, a command on which the state machine throws', () => {
   test('also stops a node that installed a snapshot from that node', () => {
     const placed = topology({ A: ['*'], B: ['*'], C: ['*'], L: ['learner'] });
     const t = throwing(
-      ScriptedCluster.withLeader('A', ['A'], { topology: placed, options: { ...FORMAT_9, snapshot: { slots: 10, bytes: 6000 }, tail: 3 } }),
+      ScriptedCluster.withLeader('A', ['A'], {
+        topology: placed,
+        options: { ...settingsFor(9), snapshot: { slots: 10, bytes: 6000 }, tail: 3 },
+      }),
       'A',
       'B',
     );
@@ -258,7 +263,7 @@ describe('in format 9, a command on which the state machine throws', () => {
   });
 
   test('keeps its effect under a new leader, which waits for the report of every learner', () => {
-    const t = throwing(ScriptedCluster.withLeader('C', ['C'], { options: FORMAT_9 }), 'A', 'B');
+    const t = throwing(ScriptedCluster.withLeader('C', ['C'], { options: settingsFor(9) }), 'A', 'B');
     const bad = t.submit('C', 'bad');
     t.deliverAll();
     expect(t.outcome(bad)).toBe(2);

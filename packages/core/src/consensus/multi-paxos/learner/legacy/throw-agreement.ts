@@ -9,8 +9,7 @@ import type { HealthContext } from '../health/health-context.js';
 import { IDLE } from '../health/health-record.js';
 
 /** The advice in the log message about a command that was skipped in a format below 10. */
-const UPGRADE_ADVICE =
-  'In log formats below 10, each throw pauses the group. Call upgrade() on the group once all nodes run this release (docs/upgrade.md)';
+const UPGRADE_ADVICE = 'The command is from a log format below 10, in which each throw paused the group. Later commands do not';
 
 /**
  * The agreement on every throw in log formats 1 to 9. Once the nodes of a phase-1 quorum of acceptors throw at the same commands, they ask
