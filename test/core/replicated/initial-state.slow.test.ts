@@ -154,7 +154,7 @@ test.each([
       .id(undefined, { deadline: 60_000 }),
   );
   expect(new Set(await cluster.settle(Promise.all(reads))).size).toBe(1);
-  expect(cluster.node(first).status().groups.replicated).toMatchObject({ format: 11 });
+  expect(cluster.node(first).status().groups.replicated).toMatchObject({ format: 12 });
 });
 
 describe.each([
@@ -211,7 +211,7 @@ test.each(['upgrade', 'changeMembers'] as const)('%s() during the first election
   cluster.run(1000);
   const ids = (['a', 'b'] as const).map((id) => client(id).id(undefined, { consistency: 'local' }));
   expect(new Set(await cluster.settle(Promise.all(ids))).size).toBe(1);
-  expect(cluster.node('a').status().groups.replicated).toMatchObject({ format: 11 });
+  expect(cluster.node('a').status().groups.replicated).toMatchObject({ format: 12 });
 });
 
 test('a node that joins later starts from the recorded value', async () => {

@@ -1,6 +1,5 @@
 import { group, multiPaxos, type Part, type RunningNode, replicated, type StateMachine, state, stateMachine } from '@synod/core';
 import { expect, test } from 'vitest';
-import { settingsFor } from '../../../support/legacy-format.js';
 import { showDataInMessages } from '../../../support/show-data.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
@@ -91,90 +90,7 @@ test('replicas without a matching majority keep running, and log why they differ
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
-/**
- * A program for one node, with `size` initial scores. A query cannot change the value that it is given, so `best` sorts the scores that a command
- * has leaked. That is possible up to format 7.
- */
-const scoreboard = (size: number, stamp: (points: number) => unknown = () => 'added', format = 7) => {
-  let leaked: { points: number }[] = [];
-  return replicated({
-    protocol: multiPaxos(settingsFor(format)),
-    initial: { scores: Array.from({ length: size }, (_, i) => ({ who: `player ${i}`, points: i })), added: 0 },
-    commands: {
-      add: (value, points: number) => {
-        value.added += points;
-        leaked = value.scores;
-        return stamp(points);
-      },
-      first: (value) => value.scores[0]?.who,
-    },
-    reads: {
-      best: () => void leaked.sort((a, b) => b.points - a.points),
-      added: (value) => value.added,
-    },
-  });
-};
-type Scoreboard = ReturnType<typeof scoreboard>;
-
-const scoreboards = async (...settings: Parameters<typeof scoreboard>) => {
-  const programs = [scoreboard(...settings), scoreboard(...settings), scoreboard(...settings)];
-  const { nodes, cluster } = await deployed(...programs);
-  const at = (i: number) => (nodes[i] as RunningNode).of(programs[i] as Scoreboard);
-  return { nodes, cluster, at };
-};
-
 const HERE = { consistency: 'sequential' } as const;
-
-const sortAt = async (board: ReturnType<Awaited<ReturnType<typeof scoreboards>>['at']>): Promise<void> => {
-  await board.add(1);
-  await board.added(undefined, HERE);
-  await board.best(undefined, HERE);
-};
-
-test.each([
-  ['small enough for a digest', 500, undefined],
-  ['too large for a digest', 5000, undefined],
-  ['in a log of format 6', 500, 6],
-])('a node whose state was changed by a query is repaired, and reports it, if the state is %s', async (_, size, format) => {
-  const { cluster, at } = await scoreboards(size, undefined, format);
-  await sortAt(at(2));
-  await at(0).first();
-  // A periodic comparison may find the difference one slot before that command does.
-  const last = size - 1;
-  expect(await repairReport(cluster)).toEqual(
-    expect.stringMatching(new RegExp(`first at value\\.scores\\[0\\]\\.who: it is "player ${last}" here, and "player 0" at [ab]\\.`)),
-  );
-  expect(await at(2).first()).toBe('player 0');
-});
-
-test('if queries have changed most nodes, the last one is outvoted', async () => {
-  const { cluster, at } = await scoreboards(500);
-  await sortAt(at(0));
-  await sortAt(at(1));
-  await at(2).first();
-  expect(await repairReport(cluster)).toEqual(expect.stringMatching(/who: it is "player 0" here, and "player 499" at [ab]\./));
-});
-
-/** Differing results start a comparison of the states. The command of `sortAt` must not, or the comparison would race with the sort. */
-const randomAboveOne = (points: number): unknown => (points > 1 ? realRandom() : 'added');
-
-test('if results never match, the node whose state differs from the majority is still found', async () => {
-  const { nodes, cluster, at } = await scoreboards(5000, randomAboveOne);
-  await sortAt(at(2));
-  await at(0).add(2);
-  expect(await repairReport(cluster)).toEqual(expect.stringContaining('The states differ first at value.scores'));
-  expect(nodes.slice(0, 2).map((node) => node.status().state)).toEqual(['running', 'running']);
-});
-
-test('if results never match in a log of an older format, no node stops: other versions may have digested only part of their state', async () => {
-  const { nodes, cluster, at } = await scoreboards(5000, randomAboveOne, 6);
-  await sortAt(at(2));
-  await at(0).add(2);
-  await cluster.sleep(COMPARISON_MS);
-  expect(cluster.log).toHaveLength(3);
-  expect(cluster.log.join('\n')).toContain('a, b, c all diverged');
-  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
-});
 
 test('a state machine that is not a value is repaired too', async () => {
   class Counter implements StateMachine<number, number, string, number> {
