@@ -128,7 +128,7 @@ test.each(TOO_LARGE)('%s falls back to the interpreter, whose limits are the sam
 
 test('a script that repeats a large string thousands of times in its reply is stopped and rolled back', () => {
   const replica = new Replica();
-  expect(replica.run('EVAL', `local _ = _G redis.call('SET', 'before', 1) ${MEGABYTE} return t`, 0)).toMatch(/steps.*nothing happened/);
+  expect(replica.run('EVAL', `local _ = _G redis.call('SET', 'before', 1) ${MEGABYTE} return t`, 0)).toMatch(/4 MiB.*nothing happened/);
   expect(replica.ask('GET', 'before')).toBeNull();
 });
 
