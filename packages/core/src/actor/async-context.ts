@@ -13,14 +13,21 @@ export type RunInContext = <Result>(work: () => Result) => Result;
 const asyncHooks = nodeProcess()?.getBuiltinModule?.('node:async_hooks');
 
 /** Returns a function that runs work in the current async context, whichever context it is called from. */
-export const captureContext = (): RunInContext => {
-  if (asyncHooks === undefined) return (work) => work();
-  const resource = new asyncHooks.AsyncResource('Synod');
-  return (work) => resource.runInAsyncScope(work);
+export const captureContext = (): RunInContext => runnerOf(asyncHooks && new asyncHooks.AsyncResource('Synod'));
+
+const runnerOf = (resource: { runInAsyncScope: RunInContext } | undefined): RunInContext =>
+  resource === undefined ? (work) => work() : (work) => resource.runInAsyncScope(work);
+
+/** A request may be what loads this module. Node.js has no API for an empty context, so this erases the one that the resource has captured. */
+const emptyContext = (): RunInContext => {
+  const resource = asyncHooks && new asyncHooks.AsyncResource('Synod');
+  const frame = Object.getOwnPropertySymbols(resource ?? {}).find(({ description }) => description === 'context_frame');
+  if (resource !== undefined && frame !== undefined) Reflect.set(resource, frame, undefined);
+  return runnerOf(resource);
 };
 
-/** Runs a node's shared work in the context in which this module was loaded. Node.js has no way to create an empty one. */
-export const runDetached = captureContext();
+/** Runs a node's shared work without the context of any caller. */
+export const runDetached = emptyContext();
 
 /** Delivers the notifications of `source$` in the context in which each subscriber subscribed. */
 export const inSubscriberContext = <Value>(source$: Observable<Value>): Observable<Value> =>

@@ -2,7 +2,8 @@
 
 export type { ActorDecorator } from '../actor/actor.js';
 export { isNodeName } from '../actor/address.js';
-export { captureContext, inSubscriberContext } from '../actor/async-context.js';
+export { captureContext, inSubscriberContext, runDetached } from '../actor/async-context.js';
+export { awaitWork } from '../actor/await-work.js';
 export { schedulerOn } from '../actor/monotonic-scheduler.js';
 export { extended } from '../actor/role.js';
 export { ClusterWait, type MethodSignature } from '../api/cluster-wait.js';

@@ -11,6 +11,7 @@ export { nearest, unknownOptions } from '../text/option-names.js';
 export { ACCESS_VARIABLES, isLoopback, openPortError, type PortAccess, portAccessOf } from '../text/port-access.js';
 export { oneLine } from '../text/sanitize-line.js';
 export { secretIn } from '../text/secret-variable.js';
+export { showsData } from '../text/shows-data.js';
 export { stackLinesOf } from '../text/stack-lines.js';
 export { CHECK_OPTIONS, checkCallOptions, refuseUnknownOptions } from '../text/typo-detector.js';
 export { NODE_VARIABLES, TRANSPORT_VARIABLES, unknownVariablesWarning } from '../text/unknown-variables.js';

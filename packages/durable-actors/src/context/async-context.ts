@@ -1,7 +1,4 @@
-import { captureContext } from '@synod/core/internal';
-
-/** The context in which this module was loaded. Node.js has no way to create an empty one. */
-const runInRoot = captureContext();
+import { captureContext, runDetached } from '@synod/core/internal';
 
 /** Runs `work` without the context of any caller. Each run has its own copy of the context, because `enterWith` modifies the current one. */
-export const runIsolated = <Result>(work: () => Result): Result => runInRoot(captureContext)(work);
+export const runIsolated = <Result>(work: () => Result): Result => runDetached(captureContext)(work);
