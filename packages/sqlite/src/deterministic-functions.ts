@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import type { Connection, Statement } from './driver-types.js';
 import { connect } from './load-driver.js';
 import { sqliteError } from './result-codes.js';
@@ -13,8 +14,13 @@ export interface SqlEnvironment {
   readonly isLocal?: boolean;
 }
 
+const RANDOM_RANGE = 2 ** 48 - 1;
+
+/** Applications draw tokens with `randomblob`, so `Math.random` does not suffice. */
+export const secureRandom = (): number => randomInt(RANDOM_RANGE) / RANDOM_RANGE;
+
 /** Returns the local clock and RNG, for work that is not replicated: reads and trial migrations. */
-export const localEnvironment = (): SqlEnvironment => ({ time: Date.now(), random: Math.random });
+export const localEnvironment = (): SqlEnvironment => ({ time: Date.now(), random: secureRandom });
 
 /** Positions of the time-value arguments of each time function. An omitted time value means the current time. */
 const TIME_FUNCTIONS = { date: [0], time: [0], datetime: [0], julianday: [0], unixepoch: [0], strftime: [1], timediff: [0, 1] } as const;

@@ -85,13 +85,10 @@ test('a write through the database from inside a transaction fails at once, and 
   expect(await db.select({ name: users.name }).from(users)).toEqual([{ name: 'outside' }]);
 
   await expect(db.transaction(() => db.transaction(async () => {}))).rejects.toMatchObject({ code: 'SQLITE_MISUSE' });
-  const notAwaited = await db.transaction(async () => {
-    const calls = [db.delete(users).execute(), db.transaction((tx) => tx.insert(users).values({ name: 'later' }))];
-    await cluster.sleep(100);
-    return calls;
-  });
-  await Promise.all(notAwaited);
-  expect(await db.select({ name: users.name }).from(users)).toEqual([{ name: 'later' }]);
+  const hidden = db.transaction(() => Array.fromAsync(['hidden'], (name) => db.insert(users).values({ name })));
+  await expect(hidden).rejects.toMatchObject({ cause: { code: 'SQLITE_MISUSE' } });
+  await db.transaction(async () => {});
+  await db.delete(users);
 });
 
 test('migrations are recognized whatever the text of their record, and refused without a record', async () => {

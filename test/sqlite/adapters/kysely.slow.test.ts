@@ -40,14 +40,8 @@ test('Kysely migrates once from three nodes, introspects, and runs transactions 
   await expect(failing).rejects.toThrow('mine');
   const stray = a.transaction().execute(() => a.deleteFrom('users').execute());
   await expect(stray).rejects.toMatchObject({ code: 'SQLITE_MISUSE' });
-  const notAwaited = await a.transaction().execute(async (inner) => {
-    const calls = [a.transaction().execute(async () => {}), a.deleteFrom('users').where('name', '=', 'nobody').execute()];
-    await inner.selectFrom('users').selectAll().execute();
-    // A read through the database waits for the cluster.
-    await a.selectFrom('users').selectAll().execute();
-    return calls;
-  });
-  await Promise.all(notAwaited);
+  const nested = a.transaction().execute(() => a.transaction().execute(async () => {}));
+  await expect(nested).rejects.toMatchObject({ code: 'SQLITE_MISUSE' });
   const read = b.transaction().setAccessMode('read only');
   expect(await read.execute((inner) => inner.selectFrom('users').select('name').execute())).toEqual([{ name: 'ada' }, { name: 'ben' }]);
 });

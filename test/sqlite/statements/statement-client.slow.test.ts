@@ -1,5 +1,6 @@
 import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
-import { describe, expect, test } from 'vitest';
+import { defer } from 'rxjs';
+import { describe, expect, test, vi } from 'vitest';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { LONG_TRANSACTION, startOnDisk, startVirtual, virtualClients } from '../cluster.js';
 
@@ -138,35 +139,47 @@ describe.each(['on disk', 'in memory'])('a database %s', (where) => {
       });
       expect(outcome).toMatchObject({ reason: { ...coded('SQLITE_MISUSE'), message: expect.stringContaining('(tx) instead of db') } });
     }
-    let afterwards: Promise<unknown> | undefined;
-    await db.transaction(async (tx) => {
-      afterwards = db.execute(ADD, ['not awaited']);
-      await tx.execute(ADD, ['first']);
-    });
-    await afterwards;
-    expect(await names(db)).toEqual(['first', 'not awaited']);
   });
 
-  test('a write that a transaction starts but does not await runs after it, however long it stays open', async () => {
-    const cluster = await startVirtual([shop], { onDisk: where === 'on disk' });
-    const db = cluster.node('a').of(shop);
-    await db.execute(ITEMS);
-    const audit = async (name: string) => void (await db.execute(ADD, [name]));
-    const later = await db.transaction(async (tx) => {
-      const calls = [db.execute(ADD, ['plain']), audit('wrapped').catch(String), db.transaction((next) => next.execute(ADD, ['nested']))];
-      await cluster.sleep(1000);
-      await tx.execute(ADD, ['first']);
-      return calls;
-    });
-    await Promise.all(later);
-    const awaitedLate = db.transaction(async () => {
-      const stray = audit('late');
-      await cluster.sleep(100);
-      await Promise.all([stray]);
-    });
-    await expect(awaitedLate).rejects.toMatchObject(coded('SQLITE_MISUSE'));
-    await audit('last');
-    expect(await names(db)).toEqual(['first', 'plain', 'wrapped', 'nested', 'last']);
+  test('a write through the database is refused however a transaction awaits it, and accepted once that has ended', async () => {
+    const db = await started();
+    const add = (name: string) => db.execute(ADD, [name]);
+    await expect(db.transaction(() => Array.fromAsync(['hidden'], add))).rejects.toMatchObject(coded('SQLITE_MISUSE'));
+    const ended = Promise.withResolvers<string>();
+    const [notAwaited, later] = await db.transaction(() => [add('not awaited').catch((error: unknown) => error), ended.promise.then(add)]);
+    ended.resolve('later');
+    await later;
+    expect(await notAwaited).toMatchObject(coded('SQLITE_MISUSE'));
+    expect(await names(db)).toEqual(['later']);
+  });
+
+  test('readOnly and bigints apply to a statement, a batch and a transaction', async () => {
+    const db = await started();
+    const insert = "INSERT INTO items (name) VALUES ('pen')";
+    const readOnly = { readOnly: true };
+    for (const write of [
+      () => db.execute(insert, [], readOnly),
+      () => db.batch(['SELECT 1', insert], readOnly),
+      () => db.batch([{ sql: insert }], readOnly),
+    ])
+      await expect(write()).rejects.toMatchObject(coded('SQLITE_MISUSE'));
+    expect((await db.execute('SELECT count(*) FROM items', [], readOnly)).values).toEqual([[0]]);
+    const results = await db.batch(['SELECT 1', { sql: 'SELECT 1' }, { sql: 'SELECT 1', bigints: false }], { bigints: true });
+    results.push(await db.transaction((tx) => tx.execute('SELECT 1'), { bigints: true }));
+    expect(results.flatMap(({ values }) => values.flat())).toEqual([1n, 1n, 1, 1n]);
+  });
+
+  test('a transaction subscribes to the Observable that it returns', async () => {
+    const db = await started();
+    expect(await db.transaction((tx) => defer(() => tx.execute(ADD, ['pen'])))).toMatchObject({ rowsAffected: 1 });
+    expect(await names(db)).toEqual(['pen']);
+  });
+
+  test('a token that a transaction selects does not come from Math.random', async () => {
+    const db = await started();
+    const draw = async () => (await db.transaction((tx) => tx.execute('SELECT hex(randomblob(16))'))).values;
+    using _ = vi.spyOn(Math, 'random').mockReturnValue(0.5);
+    expect(await draw()).not.toEqual(await draw());
   });
 
   test('a transaction that reaches its timeout is rolled back, and the next writer proceeds', async () => {

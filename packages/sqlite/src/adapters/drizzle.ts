@@ -90,7 +90,7 @@ export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, mi
     migrate,
     transaction: () => {
       const scope = new TransactionScope(db);
-      return scope.enterWhenAwaited(begin(scope), 2);
+      return scope.enterWhenAwaited(begin(scope));
     },
   } as Client;
 };

@@ -49,7 +49,7 @@ class Connection {
       this.tx = tx;
     });
     // Kysely calls this through `beginTransaction` and a wrapper of the driver, which awaits it in newer versions.
-    return this.#scope?.enterWhenAwaited(started, 4, true) ?? started;
+    return this.#scope?.enterWhenAwaited(started, true) ?? started;
   }
 
   async end(how: 'commit' | 'rollback'): Promise<void> {

@@ -1,4 +1,5 @@
 import type { QueryOptions, SubmitOptions } from '@synod/core';
+import type { Observable } from 'rxjs';
 import type { SqlArguments, SqlResult } from './values.js';
 
 /** Options of one statement. */
@@ -10,7 +11,7 @@ export interface SqlStatementOptions {
 /** Options of a statement outside a transaction. */
 export type SqlExecuteOptions = SqlStatementOptions &
   Pick<QueryOptions, 'deadline' | 'consistency'> &
-  Pick<SqlTransactionOptions, 'timeout'>;
+  Pick<SqlTransactionOptions, 'timeout' | 'readOnly'>;
 
 /** A statement of a batch. */
 export interface SqlStatement extends SqlStatementOptions {
@@ -22,7 +23,7 @@ export interface SqlStatement extends SqlStatementOptions {
  * Options of a transaction. `deadline` (default 15,000 ms) limits the wait for the write turn. It then separately limits the wait for the
  * commit.
  */
-export interface SqlTransactionOptions extends SubmitOptions {
+export interface SqlTransactionOptions extends SqlStatementOptions, Pick<SubmitOptions, 'deadline'> {
   /**
    * Max time in ms that the transaction may stay open. Default: 5,000, or 60,000 with `readOnly` or `foreignKeys: false`. If you pass it, the
    * statements run in a child process, which costs more CPU time but can be stopped. Their time there is limited separately, to the same
@@ -31,7 +32,7 @@ export interface SqlTransactionOptions extends SubmitOptions {
   readonly timeout?: number;
   /** If false, foreign key actions are disabled and the keys are checked only at the end. A migration that rebuilds a table needs this. */
   readonly foreignKeys?: boolean;
-  /** If true, the transaction reads a snapshot in a child process and does not block writers. */
+  /** If true, statements that write are refused. A transaction then reads a snapshot in a child process, and does not block writers. */
   readonly readOnly?: boolean;
 }
 
@@ -73,9 +74,9 @@ export interface SqlClient {
   /** Runs one statement as a transaction. `consistency` applies only to reads. */
   execute<Row = Record<string, unknown>>(sql: string, args?: SqlArguments, options?: SqlExecuteOptions): Promise<SqlResult<Row>>;
   /** Runs the statements as one transaction. */
-  batch(statements: readonly (string | SqlStatement)[], options?: Omit<SqlTransactionOptions, 'readOnly'>): Promise<SqlResult[]>;
+  batch(statements: readonly (string | SqlStatement)[], options?: SqlTransactionOptions): Promise<SqlResult[]>;
   /** Runs a transaction by calling `run` once. Commits if `run` resolves, and rolls back if it rejects. Inside it, write through `tx`. */
-  transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options?: SqlTransactionOptions): Promise<T>;
+  transaction<T>(run: (tx: SqlTransaction) => T | Promise<T> | Observable<T>, options?: SqlTransactionOptions): Promise<T>;
   /** Starts a manual transaction, for libraries that commit and roll back themselves. */
   begin(options?: SqlTransactionOptions): Promise<ManualSqlTransaction>;
   /** Copies an SQLite file into this database, which must be empty. Call it on one node, before the application uses the database. */

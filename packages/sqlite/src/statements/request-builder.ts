@@ -1,7 +1,7 @@
-import { sqliteError } from '../result-codes.js';
+import { refuse, sqliteError } from '../result-codes.js';
 import { portableText } from '../sql-text.js';
 import { StatementCache } from '../statement-cache.js';
-import type { SqlStatementOptions } from './api.js';
+import type { SqlExecuteOptions, SqlTransactionOptions } from './api.js';
 import { classifyStatement } from './classify-statement.js';
 import type { StatementRequest } from './compiled-statement.js';
 import { RESULT_LIMIT } from './result-limit.js';
@@ -35,13 +35,22 @@ export class RequestBuilder {
   #writeBytes = 0;
   #readBytes = 0;
 
-  /** `maxBytes` is the max size of a transaction's writes. */
-  constructor(private readonly maxBytes: number) {}
+  /** `maxBytes` is the max size of a transaction's writes. `outer` has the options of the batch or transaction. */
+  constructor(
+    private readonly maxBytes: number,
+    private readonly outer: SqlTransactionOptions = {},
+  ) {}
 
-  /** Throws `TransactionError` (`SQLITE_TOOBIG`), and the errors of `classifyStatement` and `encodeArguments`. */
-  build(given: string, args: SqlArguments | undefined, { bigints }: SqlStatementOptions = {}): StatementRequest {
+  /** Throws `TransactionError` (`SQLITE_TOOBIG`, `SQLITE_MISUSE`), and the errors of `classifyStatement` and `encodeArguments`. */
+  build(
+    given: string,
+    args: SqlArguments | undefined,
+    { bigints = this.outer.bigints, readOnly }: SqlExecuteOptions = {},
+  ): StatementRequest {
     const sql = typeof given === 'string' && MAY_NOT_BE_PORTABLE.test(given) ? portableTexts.get(given, portableText) : given;
-    if (classifyStatement(sql).kind === 'write') this.#countWrite(sql, args);
+    const { kind } = classifyStatement(sql);
+    if (kind !== 'read' && (readOnly || this.outer.readOnly)) refuse('a read-only transaction cannot run', sql);
+    if (kind === 'write') this.#countWrite(sql, args);
     else this.#countRead(args);
     return { sql, values: encodeArguments(args), bigints: bigints === true };
   }

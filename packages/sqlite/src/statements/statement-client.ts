@@ -1,6 +1,7 @@
 import { errorFrom, type LogClient, OverloadedError, type QueryOptions } from '@synod/core';
+import { awaitWork } from '@synod/core/internal';
 import { CHECK_OPTIONS } from '@synod/core/internal/text';
-import { firstValueFrom, race, timer } from 'rxjs';
+import type { Observable } from 'rxjs';
 import type { Database } from '../database.js';
 import { refuse, sqliteError } from '../result-codes.js';
 import type {
@@ -35,8 +36,6 @@ import { LEASE_MS, nodeOf } from './write-turn-state.js';
 const DEFAULT_DEADLINE_MS = 15_000;
 const DEFAULT_TIMEOUT_MS = 5000;
 const LONG_TIMEOUT_MS = 60_000;
-/** Time in ms between the first two checks whether a transaction awaits a write through the database. */
-const STRAY_RECHECK_MS = 50;
 /** Max delay in ms that `setTimeout` supports. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
@@ -62,6 +61,8 @@ const checkedMs = (name: string, value: number): number => {
   throw sqliteError('MISUSE', `${name} is ${String(value)}; pass a positive number of ms, up to ${MAX_DELAY_MS}`);
 };
 
+type Run<T> = (tx: SqlTransaction) => T | Promise<T> | Observable<T>;
+
 type Limits = Pick<
   TransactionJob,
   'isolation' | 'isImport' | 'deadlineMs' | 'timeoutMs' | 'hasTimeout' | 'uncontendedTimeoutMs' | 'leaseMs'
@@ -82,10 +83,6 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
   const uncontendedTimeoutMs = options.timeout ?? Math.max(LONG_TIMEOUT_MS, deadlineMs);
   const hasTimeout = options.timeout !== undefined;
   return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs, timeoutMs, hasTimeout, uncontendedTimeoutMs, leaseMs };
-};
-
-const requireRead = (sql: string): void => {
-  if (classifyStatement(sql).kind !== 'read') refuse('a read-only transaction cannot run', sql);
 };
 
 const barrierOptionsOf = ({ consistency = 'linearizable', deadline = DEFAULT_DEADLINE_MS }: QueryOptions) => ({ consistency, deadline });
@@ -138,24 +135,21 @@ export class StatementClient implements SqlClient {
 
   async batch(statements: readonly (string | SqlStatement)[], options: SqlTransactionOptions = {}): Promise<SqlResult[]> {
     this.log[CHECK_OPTIONS]?.(options, OPTION_NAMES);
-    const requests = this.#requestsOf(statements);
+    const requests = this.#requestsOf(statements, options);
     const onlyReads = requests.every(({ sql }) => classifyStatement(sql).kind === 'read');
     const results = await (onlyReads ? this.#read(requests, options) : this.#write(requests, limitsOf(options)));
     return results.map((result) => withRows(result));
   }
 
-  transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions = {}): Promise<T> {
+  transaction<T>(run: Run<T>, options: SqlTransactionOptions = {}): Promise<T> {
     return this.#transaction(run, options, false);
   }
 
-  async #transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions, isImport: boolean): Promise<T> {
+  async #transaction<T>(run: Run<T>, options: SqlTransactionOptions, isImport: boolean): Promise<T> {
     const { execute, commit, rollback, outcome } = await this.#begin(options, isImport);
     const scope = options.readOnly === true ? undefined : new TransactionScope(this);
-    const result = (async () => {
-      if (scope !== undefined) await scope.enterWhenAwaited(Promise.resolve(), 1);
-      // This `await` keeps the function in async stack traces, where the scope looks for it.
-      return await run({ execute });
-    })();
+    const work = async (): Promise<T> => awaitWork(run({ execute }), (abort) => void outcome.catch(abort));
+    const result = scope === undefined ? work() : scope.run(work);
     if (scope !== undefined) Promise.race([result, outcome]).then(scope.close, scope.close);
     result.then(commit, rollback);
     return outcome as Promise<T>;
@@ -232,11 +226,12 @@ export class StatementClient implements SqlClient {
     this.#barrier.replica?.processes.close();
   }
 
-  readonly #requestOf: RequestBuilder['build'] = (sql, args, options) =>
-    new RequestBuilder(this.options.maxBytes).build(sql, args, options);
+  #requestOf(sql: string, args?: SqlArguments, options?: SqlExecuteOptions, outer?: SqlTransactionOptions): StatementRequest {
+    return new RequestBuilder(this.options.maxBytes, outer).build(sql, args, options);
+  }
 
-  #requestsOf(statements: readonly (string | SqlStatement)[]): StatementRequest[] {
-    const builder = new RequestBuilder(this.options.maxBytes);
+  #requestsOf(statements: readonly (string | SqlStatement)[], outer?: SqlTransactionOptions): StatementRequest[] {
+    const builder = new RequestBuilder(this.options.maxBytes, outer);
     return statements.map((one) => (typeof one === 'string' ? builder.build(one, undefined) : builder.build(one.sql, one.args, one)));
   }
 
@@ -277,13 +272,13 @@ export class StatementClient implements SqlClient {
   }
 
   /**
-   * Queues a job, and returns `answer`. If the job comes from inside one of this client's transactions and that transaction awaits it, each
-   * would wait for the other, so the job is refused. A job that the transaction does not await runs after it.
+   * Queues a job, and returns `answer`. A job from inside one of this client's transactions is refused. It would deadlock if the
+   * transaction awaited it, and take effect even if the transaction failed.
    */
   #enqueue<T>(writer: TransactionScheduler, job: TransactionJob, answer: Promise<T>): Promise<T> {
-    const scope = TransactionScope.enclosing(this);
+    if (TransactionScope.isInside(this)) throw strayWriteError();
     writer.enqueue(job);
-    return scope === undefined ? answer : refuseIfAwaited(scope, writer, job, answer);
+    return answer;
   }
 
   async #write(requests: readonly StatementRequest[], limits: Limits): Promise<RawResult[]> {
@@ -348,7 +343,8 @@ export class StatementClient implements SqlClient {
     const limits = { ...limitsOf(options), isImport };
     const { readOnly = false } = options;
     const snapshot = readOnly ? await this.#openSnapshot(limits.deadlineMs) : undefined;
-    if (snapshot !== undefined) return handleOf(new SnapshotTransaction(snapshot, limits.timeoutMs), this.#requestOf);
+    const requestOf: RequestBuilder['build'] = (sql, args, own) => this.#requestOf(sql, args, own, options);
+    if (snapshot !== undefined) return handleOf(new SnapshotTransaction(snapshot, limits.timeoutMs), requestOf);
     const writer = this.#writer ?? (await this.#createScheduler(limits.deadlineMs));
     // The memory that a waiting transaction keeps alive is unknown. A single one passes, because it may delete rows.
     if (!readOnly && writer.unsubmitted > 0 && writer.replica.isMemoryFull)
@@ -361,9 +357,7 @@ export class StatementClient implements SqlClient {
     const start: TransactionJob['start'] = (session) => {
       db = writer.replica.database();
       const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
-        const request = this.#requestOf(sql, args, statementOptions);
-        if (readOnly) requireRead(request.sql);
-        const result = session.execute(request);
+        const result = session.execute(requestOf(sql, args, statementOptions));
         return withRows(result instanceof Promise ? await result : result);
       };
       started.resolve({ execute, commit: (value) => session.commit(value), rollback: (error) => session.rollback(error), outcome });
@@ -373,21 +367,6 @@ export class StatementClient implements SqlClient {
     return this.#whenConfirmed(await this.#enqueue(writer, job, started.promise), writer.replica, limits.deadlineMs);
   }
 }
-
-/** Checks whether the transaction awaits this call: at once, and then at growing intervals, because it may await the call later. */
-const refuseIfAwaited = async <T>(
-  scope: TransactionScope,
-  writer: TransactionScheduler,
-  job: TransactionJob,
-  answer: Promise<T>,
-): Promise<T> => {
-  const answered = Promise.allSettled([answer]);
-  for (let delayMs = 0; ; delayMs = 4 * delayMs || STRAY_RECHECK_MS) {
-    const isAnswered = (await firstValueFrom(race(answered, timer(delayMs, writer.replica.services.scheduler)))) !== 0;
-    if (isAnswered || !scope.isOpen) return answer;
-    if (scope.isAwaitingCurrentFunction()) writer.withdraw(job, strayWriteError());
-  }
-};
 
 /** Copies the fields one by one, because an object spread costs as much as a small SQL statement. */
 const jobOf = (
@@ -421,11 +400,7 @@ const runAll = (requests: readonly StatementRequest[], session: Session): void =
 };
 
 const handleOf = (tx: SnapshotTransaction, requestOf: RequestBuilder['build']): TransactionHandle => ({
-  execute: async (sql, args, options) => {
-    const request = requestOf(sql, args, options);
-    requireRead(request.sql);
-    return withRows(await tx.read(request));
-  },
+  execute: async (sql, args, options) => withRows(await tx.read(requestOf(sql, args, options))),
   commit: tx.commit,
   rollback: tx.rollback,
   outcome: tx.outcome,

@@ -1,5 +1,5 @@
 import { mayExposeCounters } from '../connection-state-usage.js';
-import type { SqlEnvironment } from '../deterministic-functions.js';
+import { type SqlEnvironment, secureRandom } from '../deterministic-functions.js';
 import { sqliteError } from '../result-codes.js';
 import { memoized } from '../schema-catalog.js';
 import { hasDeferredKey } from '../sql-text.js';
@@ -46,7 +46,7 @@ export class StatementExecutor {
   }
 
   read({ request, compiled, bound }: CheckedStatement, time = Date.now()): RawResult {
-    const environment = { time, random: Math.random, isLocal: true };
+    const environment = { time, random: secureRandom, isLocal: true };
     return this.runner.run(environment, true, () => compiled.run(bound, request.bigints, 'read'));
   }
 

@@ -164,7 +164,7 @@ export const timeoutError = (timeoutMs: number): Error =>
 export const strayWriteError = (): Error =>
   sqliteError(
     'MISUSE',
-    'this call was made inside a transaction but through the database, so each would wait for the other. Use the transaction object (tx) instead of db, or make the call after the transaction. Nothing was written',
+    'this call was made inside a transaction but through the database, so it cannot be part of that transaction. Use the transaction object (tx) instead of db, or make the call after the transaction. Nothing was written',
   );
 
 export const endedError = (): Error => sqliteError('MISUSE', 'the transaction has ended; await each of its statements before it returns');

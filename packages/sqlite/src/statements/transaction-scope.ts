@@ -1,89 +1,73 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import v8 from 'node:v8';
-import { callSites, isAwaitAfter } from './call-sites.js';
 
-/** Max number of async functions between a write and the transaction that awaits it. */
-const MAX_AWAIT_DEPTH = 200;
+const storage = new AsyncLocalStorage<TransactionScope>();
 
-/** The scope in which each promise was created, and the scope that the code which awaits a promise enters. */
-const createdIn = new WeakMap<object, TransactionScope>();
+/** The scope that the code which awaits a promise enters, and the scope that the reaction of each such `await` enters. */
 const entrances = new WeakMap<object, { readonly scope: TransactionScope; readonly isWrapped: boolean }>();
+const reactions = new WeakMap<object, TransactionScope>();
 /** The scope of the next `await`, which is that of a wrapper's caller. */
 let next: TransactionScope | undefined;
-let current: TransactionScope | undefined;
-let openScopes = 0;
+let hookedScopes = 0;
 let stopHooks: (() => void) | undefined;
 
 const startHooks = (): (() => void) | undefined => {
   try {
     return v8.promiseHooks.createHook({
       init: (promise, parent) => {
+        if (parent === undefined) return;
         const entrance = entrances.get(parent);
-        const scope = entrance?.scope ?? (parent === undefined ? undefined : next) ?? current;
-        if (parent !== undefined) next = entrance?.isWrapped ? entrance.scope : undefined;
-        if (scope !== undefined) createdIn.set(promise, scope);
+        const scope = entrance?.scope ?? next;
+        next = entrance?.isWrapped ? entrance.scope : undefined;
+        if (scope !== undefined) reactions.set(promise, scope);
       },
       before: (promise) => {
-        current = createdIn.get(promise);
         next = undefined;
+        const scope = reactions.get(promise);
+        if (scope !== undefined) storage.enterWith(scope);
       },
       after: () => {
-        current = next = undefined;
+        next = undefined;
       },
     }) as () => void;
   } catch {
-    // This runtime has no promise hooks. A write from inside a transaction then waits until that transaction times out.
+    // This runtime has no promise hooks. A write from inside an ORM's transaction then waits until that transaction times out.
     return undefined;
   }
 };
 
-/**
- * Marks the code that runs inside a transaction, across its `await`s, so that a write through the database can be recognized there.
- * `AsyncLocalStorage` cannot do that for an ORM, which calls the application's callback itself, after it has awaited the transaction.
- */
+/** Marks the code that runs inside a transaction, across its `await`s, so that a write through the database can be recognized there. */
 export class TransactionScope {
   #isOpen = true;
+  #isHooked = false;
   /** The innermost transaction that was open around this one's start. */
-  readonly #outer: TransactionScope | undefined;
-  /** The call that began the transaction, in the function that later awaits the application's callback. */
-  #beginning: NodeJS.CallSite | undefined;
+  readonly #outer = TransactionScope.#innermost();
 
   /** `client` is the database client that the transaction belongs to. */
-  constructor(private readonly client: object) {
-    this.#outer = TransactionScope.#innermost();
-    if (openScopes++ === 0) stopHooks = startHooks();
-  }
+  constructor(private readonly client: object) {}
 
   static #innermost(): TransactionScope | undefined {
-    let scope = current;
+    let scope = storage.getStore();
     while (scope !== undefined && !scope.#isOpen) scope = scope.#outer;
     return scope;
   }
 
-  /** Returns the innermost open transaction that the running code was started from, if it belongs to this client. */
-  static enclosing(client: object): TransactionScope | undefined {
-    const scope = TransactionScope.#innermost();
-    return scope?.client === client ? scope : undefined;
+  /** True if the running code was started from an open transaction of this client. */
+  static isInside(client: object): boolean {
+    return TransactionScope.#innermost()?.client === client;
   }
 
-  /** True if the transaction is known to await the running async function, as opposed to having only started it. */
-  isAwaitingCurrentFunction(): boolean {
-    const beginning = this.#beginning;
-    return beginning !== undefined && callSites(MAX_AWAIT_DEPTH).some((site) => isAwaitAfter(site, beginning));
-  }
-
-  get isOpen(): boolean {
-    return this.#isOpen;
+  run<T>(work: () => T): T {
+    return storage.run(this, work);
   }
 
   /**
-   * Makes the code that awaits `started` part of the transaction. `isWrapped` extends that to the caller of an async function which awaits
-   * it. The scope closes if `started` rejects. `depth` is the number of stack frames up to the function that will await the application's
-   * callback, where 1 is the caller.
+   * Makes the code that awaits `started` part of the transaction, for an ORM, which calls the application's callback itself. `isWrapped`
+   * extends that to the caller of an async function which awaits it. The scope closes if `started` rejects.
    */
-  enterWhenAwaited<T>(started: Promise<T>, depth: number, isWrapped = false): Promise<T> {
-    this.#beginning = callSites(depth + 1)[depth];
-    // Chain the handler, because a second reaction to `started` would hide its caller from an outer transaction's
-    // `isAwaitingCurrentFunction`.
+  enterWhenAwaited<T>(started: Promise<T>, isWrapped = false): Promise<T> {
+    this.#isHooked = true;
+    if (hookedScopes++ === 0) stopHooks = startHooks();
     const entrance = started.catch((error: unknown) => {
       this.close();
       throw error;
@@ -95,8 +79,8 @@ export class TransactionScope {
   readonly close = (): void => {
     if (!this.#isOpen) return;
     this.#isOpen = false;
-    if (--openScopes > 0) return;
+    if (!this.#isHooked || --hookedScopes > 0) return;
     stopHooks?.();
-    current = next = undefined;
+    next = undefined;
   };
 }
