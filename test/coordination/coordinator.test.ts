@@ -8,7 +8,7 @@ import {
   type LockContext,
 } from '@synod/coordination';
 import { silentLogger, UnknownOutcomeError } from '@synod/core';
-import { concatMap, from, of, throwError } from 'rxjs';
+import { concatMap, defer, from, of, Subject, throwError } from 'rxjs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
 import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
@@ -96,6 +96,25 @@ describe('a lock', () => {
     turn.end();
     await Promise.all([held, next, standby.stop()]);
     expect(await c.coordinator.holderOf('lock', 'x')).toBeUndefined();
+  });
+
+  test('is refused to work that holds it, and granted to that work once it has ended', async () => {
+    const [{ coordinator }] = await instances();
+    const nested = coordinator.lock('x', () => coordinator.lock('y', () => coordinator.lock('x', () => {})));
+    await expect(nested).rejects.toMatchObject({ code: 'LOCK_TAKEN', message: expect.stringContaining('would wait for itself') });
+    const [later] = await coordinator.lock('x', () => [sleep(1000).then(() => coordinator.lock('x', () => 'granted'))]);
+    expect(await later).toBe('granted');
+  });
+
+  test('is held until the Observable of its work completes, and a singleton unsubscribes when it stops', async () => {
+    const [{ coordinator }] = await instances();
+    const last: number = await coordinator.lock('x', () => of(1, 2));
+    expect(last).toBe(2);
+    const work$ = new Subject<void>();
+    const standby = coordinator.singleton('x', () => work$);
+    await eventually(() => expect(work$.observed).toBe(true));
+    await standby.stop();
+    expect(work$.observed).toBe(false);
   });
 
   test('is not granted after a timeout or an abort', async () => {
@@ -243,6 +262,54 @@ describe('a job that is due every second', () => {
     const second = await work.next(2);
     expect(second.by).not.toBe(first.by);
     second.end();
+  });
+
+  /** Returns a daily schedule that is due in a few seconds. */
+  const soon = (): string => {
+    const due = new Date(Date.now() + 3000);
+    return `${due.getUTCSeconds()} ${due.getUTCMinutes()} ${due.getUTCHours()} * * *`;
+  };
+
+  test('survives a rolling deploy during its run, and an instance that registers afterwards does not repeat it', async () => {
+    const all = await instances();
+    await untilQueuesAreSupported(all);
+    const [schedule, work] = [soon(), waiting()];
+    const register = ({ coordinator, node }: Instance) => coordinator.every(schedule, 'report', work.by(node.id));
+    const standbys = all.map(register);
+    await work.next(1);
+    for (const [i, instance] of all.entries()) {
+      await standbys[i]?.stop();
+      standbys[i] = register(instance);
+      await sleep(500);
+    }
+    const running = work.turns.filter(({ signal }) => !signal.aborted);
+    expect(running).toHaveLength(1);
+    const starts = work.turns.length;
+    running[0]?.end();
+    await sleep(500);
+    await standbys[0]?.stop();
+    register(all[0]);
+    await sleep(2000);
+    expect(work.turns).toHaveLength(starts);
+  });
+
+  test.each<[string, number, (job: LockContext) => unknown]>([
+    ['resolves without reading its signal', 1, () => sleep(1000)],
+    ['has read its signal', 2, ({ signal }) => sleep(signal.aborted ? 0 : 1000)],
+    ['returns an Observable', 2, () => defer(() => sleep(1000))],
+  ])('that %s during a graceful stop starts %i times', async (_, expected, work) => {
+    const all = await instances();
+    await untilQueuesAreSupported(all);
+    const [schedule, starts] = [soon(), [] as Instance[]];
+    for (const instance of all)
+      instance.coordinator.every(schedule, 'report', (job) => {
+        starts.push(instance);
+        return work(job);
+      });
+    await eventually(() => expect(starts).toHaveLength(1));
+    await starts[0]?.node.stop();
+    await sleep(4000);
+    expect(starts).toHaveLength(expected);
   });
 
   test.each([

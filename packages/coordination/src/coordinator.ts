@@ -1,7 +1,8 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } from '@synod/core';
-import { brandClass, captureContext } from '@synod/core/internal';
+import { awaitWork, brandClass, captureContext } from '@synod/core/internal';
 import { checkCallOptions, oneLine } from '@synod/core/internal/text';
-import { anySignal, MAX_TIMER_DELAY_MS, pause, whenAborted } from './abort-signals.js';
+import { anySignal, MAX_TIMER_DELAY_MS, pause, unlessAborted, whenAborted } from './abort-signals.js';
 import { checkArguments, checkRetries, checkSignal } from './check-arguments.js';
 import { CronSchedule } from './cron-schedule.js';
 import { JobTimer } from './job-timer.js';
@@ -37,7 +38,7 @@ export interface ScheduleOptions extends LeaseOptions {
   readonly retries?: number;
 }
 
-/** The lock did not become free within the caller's `timeout`. The work was not started. */
+/** The lock did not become free within the caller's `timeout`, or the caller itself holds it. The work was not started. */
 export class LockTakenError extends SynodError {
   static {
     brandClass(LockTakenError, 'LockTakenError');
@@ -45,12 +46,14 @@ export class LockTakenError extends SynodError {
 
   override readonly name = 'LockTakenError';
 
-  /** `by` is the instance that held the lock when it was requested. */
-  constructor(name: string, timeoutMs: number, by?: string) {
+  /** `by` is the instance that held the lock when it was requested. `timeoutMs` is undefined if the caller holds it. */
+  constructor(name: string, timeoutMs: number | undefined, by?: string) {
     const first = by === undefined ? '' : `, initially by node ${by}`;
     super(
       'LOCK_TAKEN',
-      `timed out after ${timeoutMs} ms waiting for the lock ${JSON.stringify(name)}, which was held elsewhere${first}. The work did not start`,
+      timeoutMs === undefined
+        ? `work that holds the lock ${JSON.stringify(name)} requested it again, and would wait for itself. Call the inner work directly`
+        : `timed out after ${timeoutMs} ms waiting for the lock ${JSON.stringify(name)}, which was held elsewhere${first}. The work did not start`,
     );
   }
 }
@@ -68,12 +71,30 @@ export interface Standby extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
-type Work<Result> = (turn: LockContext) => Result | Promise<Result>;
+/** An Observable, as far as the compiler needs it to infer its values. */
+interface ObservableOf<Value> {
+  readonly subscribe: unknown;
+  forEach(next: (value: Value) => void): Promise<void>;
+}
+
+type Work<Result> = (turn: LockContext) => Result | Promise<Result> | ObservableOf<Result>;
+
+/** A lock whose work has started the running code. */
+interface EnclosingLock {
+  readonly name: string;
+  isHeld: boolean;
+}
+
+/** Awaits what work has returned. An Observable is unsubscribed when the work's signal aborts. */
+const outcomeOf = <Result>(returned: ReturnType<Work<Result>>, turn: LockContext): Promise<Result> =>
+  awaitWork(returned as Result, (abort) => whenAborted(turn.signal, () => abort(turn.signal.reason)));
 
 /** The data that a job or a singleton records in the lock table. */
 interface Reports {
   /** The due time of a job's run, which is marked done unless the work was aborted. */
   readonly run?: number;
+  /** Returns false if the work cannot have noticed an abort, so that it is complete if it resolves. */
+  readonly hasReadSignal?: () => boolean;
   /** Returns the outcome for a renewal. */
   readonly progress?: () => Outcome | undefined;
   /** Returns the outcome of work that has ended without being aborted. */
@@ -86,10 +107,12 @@ const DEFAULT_LEASE_MS = 10_000;
 /** Backoff in ms after a singleton fails, before this instance tries to run it again. Doubles from `least` up to `most`. */
 const RESTART_BACKOFF_MS = { least: 1_000, most: 30_000 };
 const FIRST_RETRY_DELAY_MS = 1_000;
+const HOLDER_QUERY_RETRY_MS = 1_000;
 
 /** Distributed locks, singletons and scheduled jobs: lets one of several instances of a program do a piece of work. */
 export class Coordinator {
   readonly #shutdown = new AbortController();
+  readonly #enclosingLocks = new AsyncLocalStorage<readonly EnclosingLock[]>();
   readonly #inFlight = new Set<Promise<unknown>>();
   /**
    * The singletons and jobs registered on this instance, keyed by method and name, to reject duplicate names. Each value identifies one
@@ -112,6 +135,8 @@ export class Coordinator {
     const { lease = DEFAULT_LEASE_MS, timeout, signal } = options ?? {};
     checkArguments('lock', name, work, lease, timeout);
     checkSignal('lock', signal);
+    const enclosing = this.#enclosingLocks.getStore()?.filter(({ isHeld }) => isHeld) ?? [];
+    if (enclosing.some((lock) => lock.name === name)) throw new LockTakenError(name, undefined);
     const wait = anySignal(this.#shutdown.signal, signal);
     return this.#trackRun(async () => {
       let by: string | undefined;
@@ -121,7 +146,14 @@ export class Coordinator {
       const request = { lease, ...(timeout !== undefined && { timeout }), signal: wait.signal, heldBy, releasesIfUnknown: true };
       const grant = await this.locks.acquire(`${LOCK_PREFIXES.lock}/${name}`, request).finally(wait.free);
       if (grant === undefined) throw new LockTakenError(name, timeout ?? 0, by);
-      return this.#runWithLock(name, grant, lease, this.#shutdown.signal, work);
+      return this.#runWithLock(name, grant, lease, this.#shutdown.signal, async (turn) => {
+        const held = { name, isHeld: true };
+        try {
+          return await this.#enclosingLocks.run([...enclosing, held], () => outcomeOf(work(turn), turn));
+        } finally {
+          held.isHeld = false;
+        }
+      });
     });
   }
 
@@ -141,7 +173,7 @@ export class Coordinator {
         const hasLasted = (): boolean => performance.now() - startedAt > RESTART_BACKOFF_MS.most;
         let hasReturned = false;
         const hold = async (turn: LockContext): Promise<void> => {
-          await work(turn);
+          await outcomeOf(work(turn), turn);
           hasReturned = true;
           await new Promise<void>((resolve) => whenAborted(turn.signal, resolve));
         };
@@ -180,6 +212,7 @@ export class Coordinator {
     };
     return this.#startStandby('every', name, async (signal) => {
       const timer = new JobTimer(cronSchedule, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
+      await this.#joinBegunRun(name, timer, signal);
       for (let run = await timer.awaitNextRun(signal); run !== undefined; run = await timer.awaitNextRun(signal)) {
         const { due, waitMs } = run;
         try {
@@ -191,9 +224,20 @@ export class Coordinator {
             continue;
           }
           timer.onAccepted(due);
-          const attempt = ({ token, signal }: LockContext): unknown => work({ token, signal, due: new Date(due) });
-          if (grant !== undefined)
-            await this.#runWithLock(name, grant, lease, signal, this.#withRetries(name, retries, attempt), { run: due, end });
+          let hasReadSignal = false;
+          const attempt = (turn: LockContext): unknown => {
+            const job: JobContext = {
+              token: turn.token,
+              due: new Date(due),
+              get signal() {
+                hasReadSignal = true;
+                return turn.signal;
+              },
+            };
+            return outcomeOf(work(job), turn);
+          };
+          const reports = { run: due, end, hasReadSignal: () => hasReadSignal };
+          if (grant !== undefined) await this.#runWithLock(name, grant, lease, signal, this.#withRetries(name, retries, attempt), reports);
         } catch (error) {
           signal.throwIfAborted();
           const at = new Date(due).toISOString();
@@ -271,6 +315,21 @@ export class Coordinator {
     return { stop, [Symbol.asyncDispose]: stop };
   }
 
+  /**
+   * If the job is running, makes this instance wait for that run like those that were up at its due time. Otherwise a rolling deploy would
+   * leave no instance that knows of the run.
+   */
+  async #joinBegunRun(name: string, timer: JobTimer, signal: AbortSignal): Promise<void> {
+    const registeredAt = Date.now();
+    while (!timer.isDue)
+      try {
+        if ((await unlessAborted(this.holderOf('every', name), signal)) !== undefined) timer.rewindTo(registeredAt);
+        return;
+      } catch {
+        await pause(HOLDER_QUERY_RETRY_MS, signal);
+      }
+  }
+
   #withRetries(name: string, retries: number, work: Work<unknown>): Work<unknown> {
     return async (turn) => {
       for (let failures = 0; ; failures++)
@@ -293,15 +352,16 @@ export class Coordinator {
     grant: Grant,
     lease: number,
     stopSignal: AbortSignal,
-    work: Work<Result>,
-    { run, progress, end }: Reports = {},
+    work: (turn: LockContext) => Result | Promise<Result>,
+    { run, hasReadSignal, progress, end }: Reports = {},
   ): Promise<Result> {
     const leaseKeeper = new LeaseKeeper(this.locks, name, lease, grant, progress);
     const free = whenAborted(stopSignal, () => leaseKeeper.abortWork(stopSignal.reason));
     // Each run has its own copy of the async context, so that its `enterWith` does not reach the next one.
     const [done] = await Promise.allSettled([captureContext()(async () => work(leaseKeeper))]);
     free();
-    const isCompleted = !leaseKeeper.isLost && !leaseKeeper.signal.aborted;
+    const isCompleted =
+      !leaseKeeper.isLost && (!leaseKeeper.signal.aborted || (done.status === 'fulfilled' && hasReadSignal?.() === false));
     await (isCompleted ? leaseKeeper.release(run, end?.(done.status === 'rejected')) : leaseKeeper.release());
     if (done.status === 'rejected') throw done.reason;
     if (leaseKeeper.isLost) throw new LeaseLostError(name);

@@ -26,10 +26,15 @@ export class CronSchedule {
     return this.#cron.nextRun(new Date(after))?.getTime();
   }
 
+  /** Returns the last due time up to `time`, if there is one. */
+  last(time: number): number | undefined {
+    // Add 1 ms, because the library excludes a run that is due exactly at the given time.
+    return this.#cron.previousRuns(1, new Date(time + 1))[0]?.getTime();
+  }
+
   /** Returns the due time of the run that follows the one at `due`. If several runs have become due by `now`, skips to the last of them. */
   nextAfterRun(due: number, now: number): number | undefined {
-    // Add 1 ms, because the library excludes a run that is due exactly at the given time.
-    const last = this.#cron.previousRuns(1, new Date(now + 1))[0]?.getTime();
+    const last = this.last(now);
     return last !== undefined && last > due ? last : this.next(due);
   }
 }

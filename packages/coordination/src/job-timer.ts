@@ -38,6 +38,17 @@ export class JobTimer {
     this.#due = schedule.next(Date.now());
   }
 
+  /** True if the next run is due, or the schedule has ended. */
+  get isDue(): boolean {
+    return this.#due === undefined || this.#due <= Date.now();
+  }
+
+  /** Makes the last run that was due by `time` the next one. */
+  rewindTo(time: number): void {
+    const last = this.schedule.last(time);
+    if (last !== undefined && time - last < RETENTION_MS) this.#due = last;
+  }
+
   /** Resolves with the next run when it is due, or with undefined if the schedule has ended. */
   async awaitNextRun(signal: AbortSignal): Promise<DueRun | undefined> {
     for (let due = this.#due; due !== undefined; due = this.#due) {
