@@ -109,7 +109,7 @@ describe('delete', () => {
     await advance(5000);
     expect(await stats()).toMatchObject({ messages: 3, deadLetters: 1 });
     await Order.delete('o');
-    expect(warnings.filter((line) => line.includes('dropped'))).toEqual([expect.stringContaining('"Order/o" has dropped 3 ')]);
+    expect(warnings.filter((line) => line.includes('dropped'))).toEqual([expect.stringContaining('"Order/#65c74c15" has dropped 3 ')]);
     failing.clear();
     await advance(HOUR_MS);
     expect([runs, await stats()]).toMatchObject([['notice'], { messages: 0, deadLetters: 0 }]);

@@ -22,6 +22,19 @@ test('commands of one batch that throw the same error are logged in one line', (
   expect(notices).toHaveLength(2);
 });
 
+test('the log names a bug without its message, which may quote data', () => {
+  const lines: string[] = [];
+  const logger = { ...silentLogger, warn: (message: string) => void lines.push(message) };
+  reportCommandFailures(
+    { logger },
+    { notify: () => {} } as never,
+    12,
+    [{ command: 0, cause: new SyntaxError('"secret" is not JSON') }],
+    '',
+  );
+  expect(lines).toEqual([expect.stringContaining('of its batch: SyntaxError. The command has no effect')]);
+});
+
 test('a failed rollback reports its cause and the remedy', () => {
   const history = {
     rollback: () => {

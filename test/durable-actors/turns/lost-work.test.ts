@@ -51,7 +51,7 @@ class Cart extends DurableActor {
     return this.stateOf(Cart, key) as unknown as Promise<State>;
   }
   timer() {
-    return this.after(1000) as unknown as { touch(): void };
+    return this.after(1000, 'touch') as unknown as { touch(): void };
   }
   message() {
     return this.send(Cart, 'ben') as unknown as { run(): void };
@@ -102,7 +102,7 @@ describe('a change after the method has returned', () => {
         return end();
       });
       await cart.run();
-      for (const change of late) expect(change).toThrow(lostWrite('Cart.run of "Cart/ada" changed its state after'));
+      for (const change of late) expect(change).toThrow(lostWrite('Cart.run of "Cart/#fdee430d" changed its state after'));
       expect(errors).toEqual([expect.stringContaining('Cart.run')]);
     }
   });
@@ -139,11 +139,25 @@ describe('a state from stateOf', () => {
     const { cart, actors } = await start(async (actor) => {
       const change = prepare(await actor.read('ben'));
       actor.touch();
-      expect(change).toThrow(lostWrite('Cart.run of "Cart/ada" changed the state of "Cart/ben"'));
+      expect(change).toThrow(lostWrite('Cart.run of "Cart/#fdee430d" changed the state of "Cart/#6700869c"'));
     });
     await actors.Cart('ben').touch();
     await expect(cart.run()).rejects.toEqual(lostWrite('which it has only read'));
     expect(await actors.Cart.state('ada')).toBeUndefined();
+  });
+
+  test('can be changed once the method has put it into its own state', async () => {
+    const { cart, actors } = await start(async (actor) => {
+      const other = await actor.read('ben');
+      actor.state.list = [...other.list];
+      actor.state.map = other.map;
+      actor.state.list[0]?.tags.push('own');
+      actor.state.map.clear();
+      return [other.list, other.map.size];
+    });
+    await actors.Cart('ben').touch();
+    expect(await cart.run()).toEqual([initialState().list, initialState().map.size]);
+    expect(await actors.Cart.state('ada')).toMatchObject({ list: [{ tags: ['a', 'own'] }], map: new Map() });
   });
 
   test('can be returned, stored and cloned', async () => {
@@ -174,12 +188,16 @@ describe('a turn', () => {
     ['the field cache', (actor) => actor.cache.set('a', 1)],
     ['its property "-1" would be lost', ({ state }) => (state.list[-1] = { tags: [] })],
     ['this.after(…) without a method', (actor) => actor.timer()],
-    ['send(…) without a method', (actor) => actor.message().run],
     ['startTask(…) without a method', (actor) => actor.ctx.startTask('work')],
   ])('fails with "%s"', async (text, mistake) => {
     const { cart, actors } = await start((actor) => void [actor.touch(), mistake(actor)]);
     await expect(cart.run()).rejects.toEqual(lostWrite(text));
     expect(await actors.Cart.state('ada')).toBeUndefined();
+  });
+
+  test('may create a stub for a loop that turns out to be empty', async () => {
+    const { cart } = await start((actor) => void actor.message());
+    await expect(cart.run()).resolves.toBeUndefined();
   });
 
   test('may change services, shared data and #private fields, and data that it puts into the state', async () => {

@@ -4,7 +4,7 @@ import { messageOf, SynodError } from '../errors.js';
 import { emitEvent } from '../status/events.js';
 import { oneLine } from '../text/sanitize-line.js';
 import { showsData } from '../text/shows-data.js';
-import { bugLocationOf } from './bug-stacks.js';
+import { bugFramesOf, bugLocationOf } from './bug-stacks.js';
 import type { SkippedCommands } from './log/skipped-commands.js';
 
 /** A fatal error that stops the node: this replica could not execute the log as the others did. */
@@ -124,7 +124,7 @@ export const reportCommandFailures = (
   failures: readonly CommandFailure[],
   advice: string,
 ): void => {
-  for (const [why, alike] of Map.groupBy(failures, ({ cause }) => formatThrown(cause))) {
+  for (const [why, alike] of Map.groupBy(failures, ({ cause }) => formatForLog(cause))) {
     const [first, times] = [alike[0] as CommandFailure, alike.length];
     const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
     const threw = `the state machine threw at ${where}:`;
@@ -142,6 +142,9 @@ export const formatThrown = (thrown: unknown): string => {
   const line = oneLine(text.length > MAX_THROWN_CHARACTERS ? `${text.slice(0, MAX_THROWN_CHARACTERS)}…` : text);
   return line.endsWith('.') ? line : `${line}.`;
 };
+
+/** Like `formatThrown`, but names only the class of a bug, because JavaScript's own messages quote data, as those of `JSON.parse` do. */
+export const formatForLog = (thrown: unknown): string => (bugFramesOf(thrown) === undefined ? formatThrown(thrown) : nameOfThrown(thrown));
 
 /** Like `formatThrown`, but names only the class of the error, such as `TypeError.` */
 export const nameOfThrown = (thrown: unknown): string => {

@@ -1,5 +1,7 @@
 import { Buffer } from 'node:buffer';
+import { createHash } from 'node:crypto';
 import { extendDigest } from '@synod/core/internal';
+import { showsData } from '@synod/core/internal/text';
 
 /**
  * Identifies an actor in the store: the stored name of its class, and its key, as in `Order/o-17`.
@@ -30,6 +32,14 @@ export const classNameOf = (actor: ActorId): string => {
 };
 
 export const keyOf = (actor: ActorId): string => actor.slice(actor.indexOf('/') + 1);
+
+const KEY_DIGEST_CHARACTERS = 8;
+
+/** Names an actor in a message that may be logged. A key may be a secret, such as a session's token, so only the start of its SHA-256 shows. */
+export const describeActor = (actor: ActorId): string => {
+  const key = showsData() ? keyOf(actor) : `#${createHash('sha256').update(keyOf(actor)).digest('hex').slice(0, KEY_DIGEST_CHARACTERS)}`;
+  return JSON.stringify(`${classNameOf(actor)}/${key}`);
+};
 
 /** Returns the id of the actor's task whose message has this key. */
 export const taskIdOf = (actor: ActorId, taskKey: string): ActorId =>

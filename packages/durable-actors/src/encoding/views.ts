@@ -23,8 +23,8 @@ export const setOwn = (object: object, key: PropertyKey, value: unknown): void =
 export const copyWithoutViews = <Value>(
   root: Value,
   maxSize = Number.POSITIVE_INFINITY,
+  copies = new Map<object, object>(),
 ): { copy: Value; isData: boolean; hasViews: boolean; isOversized: boolean } => {
-  const copies = new Map<object, object>();
   let isData = true;
   let hasViews = false;
   let room = maxSize;

@@ -35,6 +35,8 @@ export const disableMutators = (object: BuiltIn, refuseChange: RefuseChange, by:
   else Reflect.setPrototypeOf(object, prototype);
 };
 
+export const hasDisabledMutators = (object: object): boolean => refusals.has(object);
+
 const refuseSharedChange = (): never => {
   throw new TypeError('all subscribers of this node share this object, so it is read-only. Change a copy from structuredClone');
 };

@@ -4,7 +4,7 @@ import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type EncodingHint, minJsonSize } from '../encoding/values.js';
 import { copyWithoutViews, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
-import { type BuiltIn, disableMutators, isBuiltIn } from './read-only-objects.js';
+import { type BuiltIn, disableMutators, hasDisabledMutators, isBuiltIn } from './read-only-objects.js';
 
 type Data = Record<PropertyKey, unknown>;
 type Method = (this: unknown, ...args: unknown[]) => unknown;
@@ -16,6 +16,10 @@ const MAX_UNCHECKED_CHARACTERS = 1024;
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 const isArrayKey = (key: PropertyKey): boolean => typeof key !== 'string' || key === 'length' || String(Number(key) >>> 0) === key;
+
+const isCollection = (object: object): object is Map<unknown, unknown> | Set<unknown> => object instanceof Map || object instanceof Set;
+
+const itemsOf = (object: object): unknown[] => (isCollection(object) ? [...object.values()] : Object.values(object));
 
 /** Unlike `Object.isFrozen`, it takes constant time. */
 const isFrozenProperty = (object: object, key: PropertyKey): boolean =>
@@ -88,6 +92,8 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   #readBack: Set<object> | undefined;
   /** The objects and views that the method has assigned. */
   #assigned: object[] | undefined;
+  /** The copies of the read-only objects that the method has assigned, such as parts of the result of `stateOf`. */
+  #copies: Map<object, object> | undefined;
   #refuseChange: (() => never) | undefined;
 
   /** With `refuseChange`, the guard is closed from the start. */
@@ -143,6 +149,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
       this.isJson &&= minJsonSize(value, 0) <= MAX_UNCHECKED_CHARACTERS;
       return value;
     }
+    if (this.#isReadOnly(value)) return this.adopt(this.#ownCopyOf(value));
     this.isJson = false;
     (this.#assigned ??= []).push(value);
     if ((value as Data)[GUARD] === this) return targetOf(value);
@@ -239,15 +246,33 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     for (const item of items) Set.prototype.add.call(set, this.view(item));
   }
 
+  /** Returns true for a part of another state. */
+  #isReadOnly(value: unknown): boolean {
+    return isObject(value) && (((value as Data)[GUARD] ?? this) !== this || hasDisabledMutators(value));
+  }
+
+  #ownCopyOf(value: unknown): unknown {
+    return this.#isReadOnly(value) ? copyWithoutViews(value, undefined, (this.#copies ??= new Map())).copy : value;
+  }
+
+  #copyReadOnlyItems(object: object): void {
+    if (object instanceof Map) for (const [key, item] of object) object.set(key, this.#ownCopyOf(item));
+    else if (object instanceof Set) for (const item of [...object]) object.delete(item) && object.add(this.#ownCopyOf(item));
+    else for (const [key, item] of Object.entries(object)) if (this.#isReadOnly(item)) Reflect.set(object, key, this.#ownCopyOf(item));
+  }
+
   /** Hides what the records in an assigned value inherit, as in `(this.state.counts[user] ??= {})[tag] = 1`, where no view is in between. */
   protectRecords(object: object, which: 'empty' | 'all' = this.isAsync ? 'empty' : 'all', seen = new Set<object>()): void {
     if (targetOf(object) !== undefined || seen.has(object) || this.#views.get(object) !== undefined) return;
     const prototype: unknown = Object.getPrototypeOf(object);
-    const isCollection = object instanceof Map || object instanceof Set;
-    if (!isCollection && !Array.isArray(object) && !isPlainObject(object)) return;
+    if (!isCollection(object) && !Array.isArray(object) && !isPlainObject(object)) return;
     seen.add(object);
     checkSymbolKeys(object);
-    const items = isCollection ? [...object.values()] : Object.values(object);
+    let items = itemsOf(object);
+    if (items.some((item) => this.#isReadOnly(item))) {
+      this.#copyReadOnlyItems(object);
+      items = itemsOf(object);
+    }
     for (const item of items) if (isObject(item)) this.protectRecords(item, which, seen);
     if (prototype !== Object.prototype || (which === 'empty' && items.length > 0)) return;
     if (!Reflect.setPrototypeOf(object, MEMBERS.recordPrototype)) return;

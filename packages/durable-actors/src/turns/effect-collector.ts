@@ -39,7 +39,6 @@ const MAX_TIMESTAMP_LEAD_MS = 20 * 365 * 86_400_000;
 const DEFAULT_TASK_TIMEOUT_MS = 600_000;
 const MESSAGE_ID_CHARACTERS = 24;
 const FAILURE_OPTIONS = ['onError', 'context', 'maxAttempts'];
-const UNUSED_SEND = 'called send(…) without a method, which sends nothing. Write this.send(Class, key).method(…)';
 const UNUSED_AFTER = 'called this.after(…) without a method, which sets no timer. Write this.after(ms, name).method(…)';
 const UNUSED_TASK = 'called startTask(…) without a method, which starts nothing. Write this.ctx.startTask(name).method(…)';
 const TASK_BEFORE_DELETION = 'started a task before deleteSelf(), which discards it. Start it after deleteSelf(), or send a message';
@@ -71,8 +70,8 @@ export class EffectCollector implements TurnEffectsAccess {
   bytes = 0;
   readonly #effects: TurnEffects = { deletes: undefined, cancels: undefined, outgoing: undefined };
   #outgoingCount = 0;
-  /** The stubs on which no method has been called. */
-  readonly #unusedStubs = new Set<{ readonly problem: string }>();
+  /** The stubs of named timers and tasks on which no method has been called, each with its problem. */
+  readonly #unusedStubs = new Map<Envelope, string>();
 
   constructor(
     private readonly context: RuntimeContext,
@@ -80,9 +79,9 @@ export class EffectCollector implements TurnEffectsAccess {
     private readonly source: EffectSource,
   ) {}
 
-  /** Returns undefined if there are no effects. Throws if the method has created a stub, and done nothing with it. */
+  /** Returns undefined if there are no effects. Throws if the method has created a named stub, and done nothing with it. */
   finish(): TurnEffects | undefined {
-    for (const { problem } of this.#unusedStubs) this.source.refuseLoss(problem);
+    for (const problem of this.#unusedStubs.values()) this.source.refuseLoss(problem);
     const { deletes, cancels, outgoing } = this.#effects;
     if (!deletes && cancels === undefined && !outgoing?.length) return undefined;
     const delayUntil = (dueAt: number): number => Math.max(0, dueAt - this.context.store.logTime);
@@ -96,12 +95,12 @@ export class EffectCollector implements TurnEffectsAccess {
   send(type: ActorClass, key: string, options: unknown): object {
     const recipient = registeredClassOf(this.context, type);
     const settings = this.#settingsOf('send', options, ['onResult']);
-    return this.#createStub(recipient, UNUSED_SEND, { actor: recipient.actorId(key), delayMs: undefined, ...settings });
+    return this.#createStub(recipient, undefined, { actor: recipient.actorId(key), delayMs: undefined, ...settings });
   }
 
   sendToSelf(options: unknown): object {
     const settings = this.#settingsOf('send', options, ['onResult']);
-    return this.#createStub(this.actorClass, UNUSED_SEND, { actor: this.source.actor, delayMs: undefined, ...settings });
+    return this.#createStub(this.actorClass, undefined, { actor: this.source.actor, delayMs: undefined, ...settings });
   }
 
   after(when: unknown, nameOrOptions: unknown): object {
@@ -113,7 +112,7 @@ export class EffectCollector implements TurnEffectsAccess {
       throw badOption(`the delay of a timer is ${ms} ms, which is a timestamp. Pass new Date(time) to set a timer for a time`);
     const options = typeof nameOrOptions === 'object' && nameOrOptions !== null ? (nameOrOptions as { name?: unknown }) : undefined;
     const name = options === undefined ? nameOrOptions : options.name;
-    return this.#createStub(this.actorClass, UNUSED_AFTER, {
+    return this.#createStub(this.actorClass, name === undefined ? undefined : UNUSED_AFTER, {
       actor: this.source.actor,
       key: name === undefined ? undefined : timerKey(name),
       ...(isTime ? { delayMs: 0, dueAt: ms } : { delayMs: Math.max(0, Math.ceil(ms)) }),
@@ -207,12 +206,14 @@ export class EffectCollector implements TurnEffectsAccess {
     return { callbacks, maxAttempts: checkInteger('maxAttempts', given.maxAttempts, 1) };
   }
 
-  /** Returns a stub, and notes `problem` until the method uses it. A constructor may prepare stubs that only some methods use. */
-  #createStub(recipient: RegisteredClass, problem: string, envelope: Envelope): object {
-    const entry = { problem };
-    if (this.source.isRunning()) this.#unusedStubs.add(entry);
+  /**
+   * Returns a stub, and notes `problem` until the method uses it. A stub without a name has none, because it may serve a loop over an empty
+   * list. A constructor may prepare stubs that only some methods use.
+   */
+  #createStub(recipient: RegisteredClass, problem: string | undefined, envelope: Envelope): object {
+    if (problem !== undefined && this.source.isRunning()) this.#unusedStubs.set(envelope, problem);
     return recipient.createStub((method, args) => {
-      this.#unusedStubs.delete(entry);
+      this.#unusedStubs.delete(envelope);
       this.#add(envelope, method, args);
     });
   }

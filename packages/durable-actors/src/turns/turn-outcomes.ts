@@ -2,7 +2,7 @@ import { RefusedError } from '@synod/core';
 import { digestText } from '@synod/core/internal';
 import type { ResolvedOptions } from '../api/options.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
-import { actorOf } from '../encoding/actor-id.js';
+import { describeActor } from '../encoding/actor-id.js';
 import { type EncodedOutcome, encodeFailure, FinalError, failureLogEntry, isOneOf, MethodError } from '../encoding/outcome.js';
 import type { OperationResult, TurnEffects } from '../store/commands.js';
 import type { StoredMessage } from '../store/message-table.js';
@@ -86,5 +86,5 @@ export const reportFailure = (context: RuntimeContext, work: Work, { error, isFi
     ? ''
     : ` (attempt ${work.failures + 1}${isFinal ? ', not retried' : ` of ${work.maxAttempts ?? options.maxAttempts}`})`;
   const [summary, ...details] = failureLogEntry(error);
-  logger.warn(`method ${method}${attempt} of ${JSON.stringify(actorOf(actor))} failed: ${summary}`, ...details);
+  logger.warn(`method ${method}${attempt} of ${describeActor(actor)} failed: ${summary}`, ...details);
 };
