@@ -6,12 +6,12 @@ import { root } from './workspace/packages.js';
 
 /** Further programs of examples, by the name that runs them. */
 const PROGRAMS = {
-  'fast-paxos': 'fast-paxos-plugin/dist/latency/main.js',
-  growing: 'topologies/dist/growing.js',
-  scale: 'topologies/dist/scale/main.js',
+  'fast-paxos': 'fast-paxos-plugin/src/latency/main.ts',
+  growing: 'topologies/src/growing.ts',
+  scale: 'topologies/src/scale/main.ts',
 };
 
-const programOf = (name) => join(root, 'examples', PROGRAMS[name] ?? `${name}/dist/main.js`);
+const programOf = (name) => join(root, 'examples', PROGRAMS[name] ?? `${name}/src/main.ts`);
 const [name, ...args] = process.argv.slice(2);
 const names = [...new Set([...readdirSync(join(root, 'examples')), ...Object.keys(PROGRAMS)])].filter((each) =>
   existsSync(programOf(each)),

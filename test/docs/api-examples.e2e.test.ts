@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { transformWithOxc } from 'vite';
 import { expect, test } from 'vitest';
 import { runningNatsServer } from '../support/nats-server.js';
 import { freeAddresses } from '../support/sockets.js';
@@ -26,12 +25,12 @@ test('every example of the API reference and the home page prints the output tha
   for (const { name } of API_EXAMPLES) mkdirSync(join(FOLDER, name), { recursive: true });
   for (const [file, source] of API_SOURCES) {
     const local = source.replace(LOOPBACK, (address) => free[fixed.indexOf(address)] as string).replace('nats://127.0.0.1:4222', nats.url);
-    writeFileSync(join(FOLDER, file.replace(/\.ts$/, '.js')), (await transformWithOxc(local, file)).code);
+    writeFileSync(join(FOLDER, file), local);
   }
   // `runNode` ends the process, so its example is the last.
   const examples = API_EXAMPLES.toSorted((a, b) => Number(a.name === 'runNode') - Number(b.name === 'runNode'));
   const steps = examples.map(
-    ({ name }) => `console.log('# ${name}');\nprocess.chdir('../${name}');\nawait import('./example-${name}.js');\n`,
+    ({ name }) => `console.log('# ${name}');\nprocess.chdir('../${name}');\nawait import('./example-${name}.ts');\n`,
   );
   writeFileSync(join(FOLDER, 'all.js'), steps.join(''));
 

@@ -86,6 +86,9 @@ const TSCONFIG = {
     declarationMap: false,
     // NestJS needs them.
     experimentalDecorators: true,
+    // Node.js runs the programs by stripping their types.
+    erasableSyntaxOnly: true,
+    allowImportingTsExtensions: true,
     types: ['node'],
   },
   include: ['*.ts'],

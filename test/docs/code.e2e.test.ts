@@ -64,7 +64,9 @@ describe('code on the pages', () => {
 
   test('the manual, the API reference and the playground’s programs type-check', async () => {
     const tsc = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
-    await expect(run(process.execPath, [tsc, '-p', GENERATED]).catch(({ stdout }) => stdout)).resolves.toEqual({ stdout: '', stderr: '' });
+    const { stdout, stderr } = await run(process.execPath, [tsc, '-p', GENERATED]).catch((error) => error);
+    // The fixtures that the programs import may use syntax that Node.js cannot strip.
+    expect(stdout.replace(/^test\/support\/.* error TS1294: .*\n/gm, '') + stderr).toBe('');
   });
 
   test.each(blocks)('$name behaves as documented', async ({ name, block, program }) => {
@@ -154,7 +156,7 @@ describe('commands on the pages', () => {
     async ({ line }) => {
       const [program, ...args] = parsed(line);
       expect(['node', 'vitest', 'tsc', 'npm']).toContain(program);
-      const [file = '', ...options] = args.slice(args.findIndex((word) => word.endsWith('.js')));
+      const [file = '', ...options] = args.slice(args.findIndex((word) => /\.[jt]s$/.test(word)));
       // These run this test suite or build the packages.
       if (program !== 'node' || file === 'scripts/build.js') return;
       // Most examples ignore `--help`, and would run to their end. The tests in `test/examples` run them.

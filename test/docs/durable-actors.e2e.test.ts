@@ -1,36 +1,19 @@
 // Runs the servers of the durable actors' tutorial and guides on three nodes, with the variables that the pages give.
-import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { blocksOf, GENERATED, withPackagesOfClone } from './blocks.js';
 
-const TSC = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
-/** `code.e2e.test.ts` checks the types. */
-const TSCONFIG = {
-  compilerOptions: {
-    target: 'es2022',
-    module: 'nodenext',
-    experimentalDecorators: true,
-    noCheck: true,
-    rewriteRelativeImportExtensions: true,
-  },
-};
-
 const codeOf = (page: string, text: string): string => blocksOf(page).find(({ code }) => code.includes(text))!.code;
 
-/** Compiles the files in a folder that resolves the packages, and returns the path of the server. */
-const compile = async (files: Readonly<Record<string, string>>): Promise<string> => {
+/** Saves the files in a folder that resolves the packages, and returns the path of the server. */
+const save = (files: Readonly<Record<string, string>>): string => {
   mkdirSync(dirname(GENERATED), { recursive: true });
   const folder = mkdtempSync(`${GENERATED}-actors-`);
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(TSCONFIG));
   for (const [name, code] of Object.entries(files)) writeFileSync(join(folder, name), withPackagesOfClone(code));
-  await promisify(execFile)(process.execPath, [TSC, '-p', folder]);
-  return join(folder, 'server.js');
+  return join(folder, 'server.ts');
 };
 
 /** Runs the page's three commands on free ports. */
@@ -53,7 +36,7 @@ const startNodes = async (page: string, server: string) => {
 
 test("the tutorial's order is placed, declined and cancelled through different nodes", async () => {
   const page = 'packages/durable-actors/tutorial.md';
-  const server = await compile({ 'order.ts': codeOf(page, 'class Order'), 'server.ts': codeOf(page, 'runNode(') });
+  const server = save({ 'order.ts': codeOf(page, 'class Order'), 'server.ts': codeOf(page, 'runNode(') });
   const { request } = await startNodes(page, server);
   // A read succeeds once the cluster has formed.
   for (const id of ['a', 'b', 'c']) await expect.poll(() => request(id, 'GET', '/orders/o-1')).toBe('undefined\n');
@@ -67,7 +50,7 @@ test("the tutorial's order is placed, declined and cancelled through different n
 
 test("the guide's trial sends its email through the injected mailer", async () => {
   const page = 'packages/durable-actors/operations.md';
-  const server = await compile({
+  const server = save({
     'trial.ts': codeOf('packages/durable-actors/testing.md', 'class Trial').replace('86_400_000', '10'),
     'server.ts': codeOf(page, 'runNode('),
   });

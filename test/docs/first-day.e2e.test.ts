@@ -2,7 +2,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'rolldown';
 import { expect, onTestFinished, test } from 'vitest';
 import { launcherIn } from '../support/launcher.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -31,15 +30,9 @@ const openProject = async () => {
   // The packages of this clone can be imported from here.
   const sources = mkdtempSync(fileURLToPath(new URL('../dist/first-day-', import.meta.url)));
   onTestFinished(() => rmSync(sources, { recursive: true }));
-  writeFileSync(join(sources, 'tsconfig.json'), blockWith(GUIDE, 'compilerOptions'));
-  const save = async (name: string, source: string): Promise<void> => {
-    const input = join(sources, `${name}.mts`);
-    writeFileSync(input, withPackagesOfClone(onFreePorts(source)));
-    const external = /^(node:|@synod\/|inversify$|\.\/guests)/;
-    await build({ input, external, tsconfig: join(sources, 'tsconfig.json'), output: { file: join(sources, `${name}.mjs`) } });
-  };
+  const save = (file: string, source: string): void => writeFileSync(join(sources, file), withPackagesOfClone(onFreePorts(source)));
   const run = (args: readonly string[], variables: NodeJS.ProcessEnv = {}): Program => {
-    const resolved = args.map((arg) => (arg.endsWith('.mjs') ? launcherIn(cluster.directory, join(sources, arg)) : arg));
+    const resolved = args.map((arg) => (/\.m[jt]s$/.test(arg) ? launcherIn(cluster.directory, join(sources, arg)) : arg));
     return cluster.spawn([process.execPath, ...resolved], { ...VARIABLES, ...variables }, cluster.directory);
   };
   return { cluster, pathOf, onFreePorts, save, run };
@@ -54,8 +47,8 @@ test("the README's program stops at Ctrl-C, and continues from its total after a
   const { save, run } = await openProject();
   const totalsOf = async (source: string): Promise<number[]> => {
     const TOTAL = /total: (\d+)\n/;
-    await save('counter', source);
-    const nodes = NODES.map((self) => run(['counter.mjs', self, 'zmq']));
+    save('counter.mts', source);
+    const nodes = NODES.map((self) => run(['counter.mts', self, 'zmq']));
     await Promise.all(nodes.map((node) => node.prints(TOTAL)));
     await Promise.all(nodes.map((node) => node.prints('has caught up')));
     for (const node of nodes) await expectCleanStop(node, 'SIGINT');
@@ -74,8 +67,8 @@ test("the guide's program keeps its data through edits, grows to three nodes, an
   const post = async (id: string, path = '/'): Promise<string> =>
     (await fetch(`http://127.0.0.1:${cluster.clientPort(id)}${path}`, { method: 'POST' })).text();
   const startAlone = async (source: string, total: number): Promise<Program> => {
-    await save('server', withLongDeadlines(source));
-    const program = run(['server.mjs'], { PORT: `${cluster.clientPort('a')}` });
+    save('server.mts', withLongDeadlines(source));
+    const program = run(['server.mts'], { PORT: `${cluster.clientPort('a')}` });
     await Promise.all([program.prints('has started'), program.prints(`the total is now ${total}\n`)]);
     return program;
   };
@@ -92,7 +85,7 @@ test("the guide's program keeps its data through edits, grows to three nodes, an
     .replace('{ total: 0 }', '{ total: 500 }')
     .replace(/^await runNode.*/m, parts)
     .replace(/const handle.*/, (line) => `${line}\n${route}`);
-  await save('guests', blockWith(GUIDE, 'class Guest'));
+  save('guests.mts', blockWith(GUIDE, 'class Guest'));
   const second = await startAlone(edited, 1);
   expect([await post('a'), await post('a', '/ada')]).toEqual(['total: 11, leader: a\n', 'visits: 1\n']);
   await expectCleanStop(second, 'SIGINT');
@@ -101,7 +94,7 @@ test("the guide's program keeps its data through edits, grows to three nodes, an
   const variables = onFreePorts(blockWith(GUIDE, 'SYNOD_PEERS='));
   for (const id of NODES)
     writeFileSync(pathOf(`${id}.env`), variables.replace('NODE=a', `NODE=${id}`).replace('PORT=8001', `PORT=${cluster.clientPort(id)}`));
-  const startMember = (id: string) => run([`--env-file=${id}.env`, 'server.mjs'], { PORT: undefined });
+  const startMember = (id: string) => run([`--env-file=${id}.env`, 'server.mts'], { PORT: undefined });
   expect(await startMember('a').ending()).toEqual([2, expect.stringContaining('CHANGED_ACCEPTORS')]);
   rmSync(pathOf('.synod'), { recursive: true });
   const nodes = NODES.map(startMember);
@@ -127,7 +120,7 @@ test("the guide's program keeps its data through edits, grows to three nodes, an
   const survivors = nodes.filter((node) => node !== leader);
   await Promise.all(survivors.map((node) => node.prints(`the total is now ${total}\n`)));
 
-  await save('load', blockWith(GUIDE, 'await fetch(').replace(':8003', `:${cluster.clientPort(follower)}`));
+  save('load.mjs', blockWith(GUIDE, 'await fetch(').replace(':8003', `:${cluster.clientPort(follower)}`));
   const load = run(['load.mjs']);
   await load.prints(/(total: \d+, leader: \w+\nvisits: \d+\n){2}/);
   await load.kill('SIGINT');

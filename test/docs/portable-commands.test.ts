@@ -27,6 +27,6 @@ const commandsOf = (page: string): readonly string[] =>
 
 test.each(Object.entries(POSIX_ONLY))('no command in the README or the guide has %s', (_, syntax) => {
   const commands = PAGES.filter((page) => page === 'README.md' || page.startsWith('docs/guide/')).flatMap(commandsOf);
-  expect(commands).toContain('npx tsx watch server.mts');
+  expect(commands).toContain('node --watch server.mts');
   expect(commands.filter((command) => syntax.test(command))).toEqual([]);
 });

@@ -1,10 +1,9 @@
 import { EventEmitter } from 'node:events';
 import { testActors } from '@synod/durable-actors/testing';
-import { ContainerModule } from 'inversify';
 import { filter, firstValueFrom, ReplaySubject } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { serveCommands, streamEvents } from '../../examples/chat/src/connection.js';
-import { chat, MODEL, type Model } from '../../examples/chat/src/conversation.js';
+import { chat, type Model, withModel } from '../../examples/chat/src/conversation.js';
 import type { Update } from '../../examples/chat/src/protocol.js';
 
 const HISTORY_ENTRIES = 10_000;
@@ -18,8 +17,7 @@ const failingModel: Model = {
 };
 
 const startChat = async () => {
-  const services = new ContainerModule(({ bind }) => void bind(MODEL).toConstantValue(failingModel));
-  const { actors, advance } = await testActors(chat, { services });
+  const { actors, advance } = await testActors(chat, { services: withModel(failingModel) });
   /** Connects a fake WebSocket. `first` resolves with the first update that matches. */
   const connect = (after?: string) => {
     const updates$ = new ReplaySubject<Update>();

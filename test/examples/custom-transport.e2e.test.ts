@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 
-const SUITE = fileURLToPath(new URL('../../examples/custom-transport/dist/testing/main.js', import.meta.url));
+const SUITE = fileURLToPath(new URL('../../examples/custom-transport/src/testing/main.ts', import.meta.url));
 
 test('the conformance suite of the example runs with the test runner of Node', async () => {
   const args = ['--test', '--test-reporter=tap', '--test-name-pattern=accepts a client without a port', SUITE];

@@ -17,7 +17,7 @@ test('the server prints the output that its page shows, and stops cleanly', asyn
     KUBERNETES_SERVICE_HOST: '',
     SYNOD_DATA: cluster.directory,
   };
-  const path = fileURLToPath(new URL('../../examples/dependency-injection/dist/server.js', import.meta.url));
+  const path = fileURLToPath(new URL('../../examples/dependency-injection/src/server.ts', import.meta.url));
   const server = cluster.spawn([process.execPath, path], env, cluster.directory);
   await server.prints('has started');
   await server.prints('balance: 0');
@@ -29,6 +29,10 @@ test('the server prints the output that its page shows, and stops cleanly', asyn
 });
 
 test('the audited acceptor runs under both protocols', async () => {
-  const stdout = await outputOf('dependency-injection/audit.js');
+  const stdout = await outputOf('dependency-injection/audit.ts');
   expect(stdout).toBe(['classic', 'fast'].map((name) => `${name}: total 2, promises audited from a majority: true\n`).join(''));
+});
+
+test('a compiled program injects a service with decorators', async () => {
+  expect(await outputOf('dependency-injection/../dist/decorators.js')).toBe('after the fee: 9\n');
 });

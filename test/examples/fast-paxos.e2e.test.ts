@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { outputOf } from './run-example.js';
 
 test('the example reports at least four message delays for Multi-Paxos and three for Fast Paxos, or two without confirmation, which collides, and falls back without a node', async () => {
-  const printed = await outputOf('fast-paxos-plugin/latency/main.js');
+  const printed = await outputOf('fast-paxos-plugin/latency/main.ts');
   const row = (name: string): string[] =>
     printed
       .split('\n')

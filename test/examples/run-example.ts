@@ -2,10 +2,10 @@ import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished } from 'vitest';
 import { Program } from '../support/program.js';
 
-/** Starts a built program of an example. `path` is the example's name, or a name and a file, such as `custom-actor/simulate.js`. */
+/** Starts a program of an example. `path` is the example's name, or a name and a file, such as `custom-actor/simulate.ts`. */
 export const startExample = (path: string, ...args: readonly string[]): Program => {
   const [name, ...file] = path.split('/');
-  const main = fileURLToPath(new URL(`../../examples/${name}/dist/${file.join('/') || 'main.js'}`, import.meta.url));
+  const main = fileURLToPath(new URL(`../../examples/${name}/src/${file.join('/') || 'main.ts'}`, import.meta.url));
   const program = new Program([process.execPath, main, ...args], { FORCE_COLOR: undefined });
   // On SIGTERM, an example stops its child processes and removes their data.
   onTestFinished(async () => void (await program.kill('SIGTERM')));

@@ -7,7 +7,7 @@ const LAYOUTS = byTier(['3'], ['3', '5', '7', '9']);
 const FIGURE = /([a-z+]+) ([\d.]+) µs/g;
 
 test('for each layout, the example derives the throughput bound from the CPU time of the busiest process', async () => {
-  const example = startExample('topologies/scale/main.js', '0.01');
+  const example = startExample('topologies/scale/main.ts', '0.01');
   const throughLastLayout = new RegExp(`^.*?${LAYOUTS.at(-1)} processes:.*?a read: .*?\\n`, 's');
   await example.prints(throughLastLayout);
   const [stdout = ''] = throughLastLayout.exec(example.output) ?? [];

@@ -19,7 +19,7 @@ const EXAMPLES = [
 
 /** Copies the standalone examples out of a project's installed `synod`, and runs them unchanged. They share one installation. */
 export const copiedExamplesSuite = (getProject: () => Project): void => {
-  const start = (example: string, ...args: readonly string[]) => getProject().start([process.execPath, `${example}/dist/main.js`, ...args]);
+  const start = (example: string, ...args: readonly string[]) => getProject().start([process.execPath, `${example}/src/main.ts`, ...args]);
   const outputOf = (example: string, ...args: readonly string[]): Promise<string> => stdoutOf(start(example, ...args));
 
   beforeAll(async () => {
@@ -29,13 +29,12 @@ export const copiedExamplesSuite = (getProject: () => Project): void => {
       const copy = join(project.folder, example);
       await cp(join(project.folder, 'node_modules/synod/examples', example), copy, { recursive: true });
       const { scripts, dependencies, devDependencies } = JSON.parse(await readFile(join(copy, 'package.json'), 'utf8'));
-      expect(scripts.start).toBe('tsc && node dist/main.js');
+      expect(scripts.start).toBe('node src/main.ts');
       for (const [name, range] of Object.entries({ ...dependencies, ...devDependencies })) listed.add(`${name}@${range}`);
     }
     await project.install(...listed);
-    // One compiler parses the declarations once. Only the quickstart goes through `npm start`, which is the same script in all.
-    const others = EXAMPLES.filter((example) => example !== 'quickstart');
-    await project.run('node_modules/typescript/bin/tsc', '-b', '--singleThreaded', ...others);
+    // The examples run without a build. This only checks their types, with one compiler that parses the declarations once.
+    await project.run('node_modules/typescript/bin/tsc', '-b', '--noEmit', '--singleThreaded', ...EXAMPLES);
   });
 
   test('topologies survives the tolerated failures of apart, and restarted nodes catch up', async () => {

@@ -98,21 +98,20 @@ const ACTORS_ON_DISK = `
 
 /** Three processes count over ZeroMQ, are killed, and continue over NATS with the same data. */
 const expectReadmeProgramToRun = async (project: Project, rename = (program: string) => program): Promise<void> => {
-  await project.write('counter.mjs', rename(await readmeProgram()));
-  await expect(totalsOver('zmq', project, 'counter.mjs')).resolves.toEqual([1, 2, 3]);
-  await expect(totalsOver('nats', project, 'counter.mjs')).resolves.toEqual([4, 5, 6]);
+  await project.write('counter.mts', rename(await readmeProgram()));
+  await expect(totalsOver('zmq', project, 'counter.mts')).resolves.toEqual([1, 2, 3]);
+  await expect(totalsOver('nats', project, 'counter.mts')).resolves.toEqual([4, 5, 6]);
   await rm(join(project.folder, 'data'), { recursive: true });
 };
 
 /** Asks the chat example's actor a question on one of three nodes, and prints the answer that another one streams. */
 const CHAT = `
-  import { ContainerModule } from 'inversify';
   import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from 'synod';
-  import { chat, MODEL } from './conversation.mjs';
-  import { mockModel } from './mock-model.mjs';
+  import { chat, withModel } from './conversation.mts';
+  import { mockModel } from './mock-model.mts';
 
   const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
-  const model = new ContainerModule(({ bind }) => void bind(MODEL).toConstantValue(mockModel('mock')));
+  const model = withModel(mockModel('mock'));
   const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), model, chat)));
   await nodes[0].of(chat).Conversation('lobby', { deadline: 60_000 }).ask('count to 3');
   let answer;
@@ -126,7 +125,7 @@ const CHAT = `
 
 const expectChatToRun = async (project: Project): Promise<void> => {
   for (const name of ['conversation', 'mock-model'])
-    await project.write(`${name}.mjs`, await readFile(join(ROOT, `examples/chat/dist/${name}.js`), 'utf8'));
+    await project.write(`${name}.mts`, await readFile(join(ROOT, `examples/chat/src/${name}.ts`), 'utf8'));
   await project.write('chat.mjs', CHAT);
   await expect(project.run('chat.mjs')).resolves.toBe('1 2 3\n');
 };

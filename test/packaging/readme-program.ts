@@ -1,5 +1,4 @@
 import { readFile } from 'node:fs/promises';
-import { transformWithOxc } from 'vite';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { Program } from '../support/program.js';
@@ -7,7 +6,7 @@ import type { Project } from './project.js';
 
 const NODES = ['a', 'b', 'c'];
 
-/** The README's first program as JavaScript, on free ports and with a NATS server of the current test. */
+/** The README's first program, on free ports and with a NATS server of the current test. */
 export const readmeProgram = async (): Promise<string> => {
   const [, source = ''] = /^```ts\n(.*?)^```/ms.exec(await readFile(new URL('../../README.md', import.meta.url), 'utf8')) ?? [];
   const { url } = await runningNatsServer();
@@ -15,7 +14,7 @@ export const readmeProgram = async (): Promise<string> => {
   const placed = source.replace(/nats:\/\/[\w.:]+/g, url).replace(/tcp:\/\/[\w.:]+/g, () => `tcp://127.0.0.1:${ports.pop()}`);
   if (!placed.includes(url) || ports.length > 0)
     throw new Error("the README's first program names no NATS server, or fewer than three peers");
-  return (await transformWithOxc(placed, 'counter.mts')).code;
+  return placed;
 };
 
 /** Runs `file` on three processes until each has printed its total, and kills them. Returns the totals in ascending order. */

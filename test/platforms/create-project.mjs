@@ -9,5 +9,5 @@ if (folder === undefined) throw new Error('usage: create-project.mjs TARBALL FOL
 
 cpSync(fileURLToPath(new URL('project', import.meta.url)), folder, { recursive: true });
 writeFileSync(join(folder, 'package.json'), '{ "private": true }');
-const packages = [resolve(tarball), 'inversify@8', 'rxjs@7', 'tsx@4', 'ioredis@6', 'better-sqlite3@13'];
+const packages = [resolve(tarball), 'inversify@8', 'rxjs@7', 'ioredis@6', 'better-sqlite3@13'];
 npm(['install', '--no-audit', '--no-fund', '--ignore-scripts', ...packages], { cwd: folder, stdio: 'inherit' });

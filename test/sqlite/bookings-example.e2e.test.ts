@@ -7,7 +7,7 @@ import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { ProcessCluster, type ProcessClusterOptions } from '../support/process-cluster.js';
 
 const NODES = ['a', 'b', 'c'] as const;
-const program = fileURLToPath(new URL('../../examples/bookings/dist/main.js', import.meta.url));
+const program = fileURLToPath(new URL('../../examples/bookings/src/main.ts', import.meta.url));
 
 const launch: ProcessClusterOptions['launch'] = (id, cluster, args) => {
   const peers = NODES.map((node) => `127.0.0.1:${cluster.peerPort(node)}`).join();

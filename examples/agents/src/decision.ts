@@ -1,5 +1,5 @@
 import { acceptor, proposer } from 'synod/core/synod';
-import { Stage } from './stage.js';
+import { Stage } from './stage.ts';
 
 /** Runs both phases of Paxos until a value is chosen. */
 export const decision = (write: (line: string) => void): void => {

@@ -1,5 +1,5 @@
 import { acceptor, proposer } from 'synod/core/synod';
-import { Stage } from './stage.js';
+import { Stage } from './stage.ts';
 
 /**
  * Dueling proposers preempt each other, so nothing is chosen until one leaves and the other is the distinguished proposer. An Accept takes

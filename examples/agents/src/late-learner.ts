@@ -1,5 +1,5 @@
 import { acceptor, decisions, learner, proposer } from 'synod/core/synod';
-import { Stage } from './stage.js';
+import { Stage } from './stage.ts';
 
 /** A learner that starts late asks the acceptors: a value that a majority has voted for stays chosen. */
 export const lateLearner = (write: (line: string) => void): void => {

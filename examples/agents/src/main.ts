@@ -1,6 +1,6 @@
-import { decision } from './decision.js';
-import { duel } from './duel.js';
-import { lateLearner } from './late-learner.js';
+import { decision } from './decision.ts';
+import { duel } from './duel.ts';
+import { lateLearner } from './late-learner.ts';
 
 const PLAYS = {
   'a decision': decision,

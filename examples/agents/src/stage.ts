@@ -10,12 +10,13 @@ export class Stage {
   /** The messages that the network delivers. */
   readonly network$ = this.#sent$.pipe(delayWhen(({ message }) => timer(this.takes(message), this.scheduler)));
   readonly #transcript: Transcript;
+  private readonly write: (line: string) => void;
+  private readonly takes: (message: Message) => number;
 
   /** `takes`: the latency of a message, in ms. */
-  constructor(
-    private readonly write: (line: string) => void,
-    private readonly takes: (message: Message) => number = () => 1,
-  ) {
+  constructor(write: (line: string) => void, takes: (message: Message) => number = () => 1) {
+    this.write = write;
+    this.takes = takes;
     this.#transcript = new Transcript(write, { phrasebook: synodPhrasesWith(shownValue) });
   }
 

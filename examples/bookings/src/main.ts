@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
 import { httpStatus, runNode } from 'synod/run';
-import { allSeats, book, cancel, MIGRATIONS, migrate, shop } from './shop.js';
+import { allSeats, book, cancel, MIGRATIONS, migrate, shop } from './shop.ts';
 
 const HELP = `One node of a booking service. Specify the node: a, b, c
 

@@ -1,8 +1,8 @@
 import { RefusedError, StoppedError } from 'synod';
 import type { ActorCollection } from 'synod/durable-actors';
 import type { WebSocket } from 'ws';
-import type { Conversation } from './conversation.js';
-import type { Command, Update } from './protocol.js';
+import type { Conversation } from './conversation.ts';
+import type { Command, Update } from './protocol.ts';
 
 const DEFAULT_ROOM = 'lobby';
 /** Longer than a failover. */

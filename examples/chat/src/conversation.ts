@@ -1,13 +1,11 @@
-import { inject } from 'inversify';
+import { ContainerModule } from 'inversify';
 import { actorContext, DurableActor, type DurableActorContext, durableActors, history } from 'synod/durable-actors';
-import type { ChatEvent } from './protocol.js';
+import type { ChatEvent } from './protocol.ts';
 
 export interface Model {
   readonly name: string;
   stream(prompt: string, signal: AbortSignal): AsyncIterable<string>;
 }
-
-export const MODEL = Symbol('model');
 
 const MAX_QUESTION_CHARS = 2_000;
 
@@ -15,9 +13,11 @@ export class Conversation extends DurableActor {
   state = { isAnswering: false };
   readonly events = history<ChatEvent>(this, 'events', { maxEntries: 10_000 });
   readonly ctx: DurableActorContext<Conversation> = actorContext(this);
+  private readonly model: Model;
 
-  constructor(@inject(MODEL) private readonly model: Model) {
+  constructor(model: Model) {
     super();
+    this.model = model;
   }
 
   ask(text: string): void {
@@ -63,3 +63,7 @@ export class Conversation extends DurableActor {
 }
 
 export const chat = durableActors({ actors: { Conversation }, drainTimeout: 1_000 });
+
+/** Makes the node pass `model` to each conversation. */
+export const withModel = (model: Model) =>
+  new ContainerModule(({ bind }) => void bind(Conversation).toDynamicValue(() => new Conversation(model)));

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freeAddresses } from './free-addresses.js';
+import { freeAddresses } from './free-addresses.ts';
 
 const NODES = ['a', 'b', 'c'];
 const RESTART_DELAY_MS = 10_000;
@@ -30,7 +30,7 @@ const variablesOf = (self: string) => ({
 /** Runs a node until its process exits or the example shuts down. Rejects if the node cannot start. */
 const runProcess = async (self: string): Promise<void> => {
   const env = { ...process.env, ...variablesOf(self) };
-  const child = fork(new URL('node.js', import.meta.url), { env, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+  const child = fork(new URL('node.ts', import.meta.url), { env, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const stop = (): void => void child.kill('SIGTERM');
   signal.addEventListener('abort', stop);
   const exited = once(child, 'exit');

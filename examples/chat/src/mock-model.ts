@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Model } from './conversation.js';
+import type { Model } from './conversation.ts';
 
 const WORD_INTERVAL_MS = 100;
 

@@ -1,18 +1,14 @@
-import { ContainerModule } from 'inversify';
 import { runNode } from 'synod/run';
-import { chat, MODEL } from './conversation.js';
-import { mockModel } from './mock-model.js';
-import { webServer } from './web-server.js';
+import { chat, withModel } from './conversation.ts';
+import { mockModel } from './mock-model.ts';
+import { webServer } from './web-server.ts';
 
 const { PORT = '8080', KUBERNETES_SERVICE_HOST, CHAT_URLS } = process.env;
 /** The chat has no authentication, so outside a pod it listens on loopback by default. */
 const host = process.env.CHAT_HOST ?? (KUBERNETES_SERVICE_HOST === undefined ? '127.0.0.1' : '0.0.0.0');
 
-const model = (self: string) =>
-  new ContainerModule(({ bind }) => void bind(MODEL).toConstantValue(mockModel(`Mock model on node ${self}`)));
-
 await runNode(
-  ({ self }) => [model(self), chat],
+  ({ self }) => [withModel(mockModel(`Mock model on node ${self}`)), chat],
   (node) => webServer(node.id, CHAT_URLS?.split(',') ?? [], node.of(chat).Conversation).listen(Number(PORT), host),
 );
 process.send?.('started');

@@ -1,5 +1,5 @@
 /** Runs in the browser. The page shows only what the history contains, so all pages show the same conversation. */
-import type { ChatEvent, Command, Update } from './protocol.js';
+import type { ChatEvent, Command, Update } from './protocol.ts';
 
 const RECONNECT_DELAY_MS = 300;
 

@@ -2,8 +2,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { ActorCollection } from 'synod/durable-actors';
 import { httpStatus } from 'synod/run';
-import { DEADLINE_MS } from './connection.js';
-import type { Conversation } from './conversation.js';
+import { DEADLINE_MS } from './connection.ts';
+import type { Conversation } from './conversation.ts';
 
 const MAX_BODY_BYTES = 16 * 1024;
 

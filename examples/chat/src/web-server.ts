@@ -1,20 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { stripTypeScriptTypes } from 'node:module';
 import type { ActorCollection } from 'synod/durable-actors';
 import { WebSocketServer } from 'ws';
-import { send, serveCommands, streamEvents } from './connection.js';
-import type { Conversation } from './conversation.js';
-import { serveQuestions } from './questions.js';
+import { send, serveCommands, streamEvents } from './connection.ts';
+import type { Conversation } from './conversation.ts';
+import { serveQuestions } from './questions.ts';
 
 const MAX_CONNECTIONS = 1_000;
 const MAX_COMMAND_BYTES = 16 * 1024;
 
-const file = (path: string, type: string) => ({ body: readFileSync(new URL(path, import.meta.url)), type });
+const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
 const FILES = new Map([
-  ['/', file('../public/index.html', 'text/html')],
-  ['/style.css', file('../public/style.css', 'text/css')],
-  ['/page.js', file('page.js', 'text/javascript')],
+  ['/', { body: read('../public/index.html'), type: 'text/html' }],
+  ['/style.css', { body: read('../public/style.css'), type: 'text/css' }],
+  ['/page.js', { body: stripTypeScriptTypes(read('page.ts')), type: 'text/javascript' }],
 ]);
 
 const ROOM = /^[\w-]{1,64}$/;

@@ -1,5 +1,5 @@
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from 'synod';
-import { tickets } from './tickets.js';
+import { tickets } from './tickets.ts';
 
 const cluster = colocated(['a', 'b']);
 const network = new MemoryNetwork();

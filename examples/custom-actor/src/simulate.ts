@@ -2,7 +2,7 @@ import { map } from 'rxjs';
 import { colocated } from 'synod';
 import { allFaults, rough, simulate } from 'synod/core/simulation';
 import { logStorage } from 'synod/storage-file/log';
-import { tickets } from './tickets.js';
+import { tickets } from './tickets.ts';
 
 const { verdict, operations } = simulate({
   seed: 1,

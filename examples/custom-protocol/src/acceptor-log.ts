@@ -11,7 +11,7 @@ import {
   sizeOfAdmission,
   writeAdmission,
 } from 'synod/core/consensus';
-import { type Tagged, taggedField } from './messages.js';
+import { type Tagged, taggedField } from './messages.ts';
 
 /** The durable state of an acceptor: the newest value that it received, and its admission records. */
 export interface AcceptorState {

@@ -9,22 +9,26 @@ import {
   formatBallot,
   VoterAdmission,
 } from 'synod/core/consensus';
-import { type AcceptorState, checkpointOf, recovered, storedRecord } from './acceptor-log.js';
-import type { AcceptorMessage, Query, RegisterMessage, Store } from './messages.js';
-import type { AtomicRegisterOptions } from './options.js';
+import { type AcceptorState, checkpointOf, recovered, storedRecord } from './acceptor-log.ts';
+import type { AcceptorMessage, Query, RegisterMessage, Store } from './messages.ts';
+import type { AtomicRegisterOptions } from './options.ts';
 
 /** Stores the newest value that it received. The durability gate holds each reply back until the value is on disk. */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #memory: AcceptorState;
   readonly #checkpointer: EagerCheckpointer;
   readonly admission: VoterAdmission;
+  private readonly context: ActorContext;
+  private readonly effects: Effects<RegisterMessage>;
 
   constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<RegisterMessage>,
+    context: ActorContext,
+    effects: Effects<RegisterMessage>,
     among: AdmittedAmong,
     { retry }: Pick<AtomicRegisterOptions, 'retry'>,
   ) {
+    this.context = context;
+    this.effects = effects;
     this.#memory = recovered(context.recovered);
     this.#checkpointer = new EagerCheckpointer(effects, () => checkpointOf(this.#memory));
     this.admission = new VoterAdmission(context, effects, among, retry, this.#memory.admission, this.#checkpointer);

@@ -1,4 +1,4 @@
-import type { Tagged } from './messages.js';
+import type { Tagged } from './messages.ts';
 
 /** The outcome of a call. */
 export type Outcome =

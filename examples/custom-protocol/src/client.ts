@@ -1,8 +1,8 @@
 import { firstValueFrom, Observable, type Subscriber, throwError } from 'rxjs';
 import { type Codec, errorFrom, OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from 'synod';
 import type { ClientPort } from 'synod/core/consensus';
-import type { Call, Outcome } from './call.js';
-import type { Settled, Submit, Tagged } from './messages.js';
+import type { Call, Outcome } from './call.ts';
+import type { Settled, Submit, Tagged } from './messages.ts';
 
 export interface CallOptions {
   /** Timeout of the call, in ms. Default: 5,000. */
@@ -32,13 +32,15 @@ export interface CoordinatorPort extends Pick<ClientPort, 'now' | 'replies$'> {
 /** Turns calls into messages to this node's coordinator, and their outcomes into values and typed errors. */
 export class Client<Value> implements AtomicRegisterClient<Value> {
   readonly #waiting = new Set<Call>();
+  private readonly port: CoordinatorPort;
+  private readonly codec: Codec<Value>;
+  private readonly valueBytes: number;
 
   /** `valueBytes`: the max size of an encoded value. */
-  constructor(
-    private readonly port: CoordinatorPort,
-    private readonly codec: Codec<Value>,
-    private readonly valueBytes: number,
-  ) {
+  constructor(port: CoordinatorPort, codec: Codec<Value>, valueBytes: number) {
+    this.port = port;
+    this.codec = codec;
+    this.valueBytes = valueBytes;
     port.replies$.subscribe({
       next: (message) => {
         const { call, outcome } = message as Settled;

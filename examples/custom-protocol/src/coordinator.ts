@@ -8,9 +8,9 @@ import {
   type QuorumSystem,
   type Role,
 } from 'synod/core/consensus';
-import type { Call, Outcome } from './call.js';
-import type { CoordinatorMessage, Held, RegisterMessage, Stored, Submit, Tag, Tagged, Timer } from './messages.js';
-import type { AtomicRegisterOptions } from './options.js';
+import type { Call, Outcome } from './call.ts';
+import type { CoordinatorMessage, Held, RegisterMessage, Stored, Submit, Tag, Tagged, Timer } from './messages.ts';
+import type { AtomicRegisterOptions } from './options.ts';
 
 interface Operation {
   readonly name: string;
@@ -38,13 +38,16 @@ export class Coordinator implements Role<CoordinatorMessage> {
   #count = 0;
   /** The highest counter used so far: two concurrent writes must not share a tag. */
   #highestRound = 0;
+  private readonly context: ActorContext;
+  private readonly effects: Effects<RegisterMessage>;
+  private readonly quorum: QuorumSystem;
+  private readonly options: AtomicRegisterOptions;
 
-  constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<RegisterMessage>,
-    private readonly quorum: QuorumSystem,
-    private readonly options: AtomicRegisterOptions,
-  ) {
+  constructor(context: ActorContext, effects: Effects<RegisterMessage>, quorum: QuorumSystem, options: AtomicRegisterOptions) {
+    this.context = context;
+    this.effects = effects;
+    this.quorum = quorum;
+    this.options = options;
     this.#incarnation = `${context.self.node}.${randomHex(context.random, 8)}`;
     this.#acceptors = quorum.members.map((node) => context.address('acceptor', node));
   }

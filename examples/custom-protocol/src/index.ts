@@ -1,3 +1,3 @@
-export type { AtomicRegisterClient, CallOptions } from './client.js';
-export type { AtomicRegisterOptions } from './options.js';
-export { atomicRegister } from './protocol.js';
+export type { AtomicRegisterClient, CallOptions } from './client.ts';
+export type { AtomicRegisterOptions } from './options.ts';
+export { atomicRegister } from './protocol.ts';

@@ -20,8 +20,11 @@ class TagOrder implements Observer {
   #ended: Tag = NO_BALLOT;
   /** The operations in flight, with the highest tag at their start. */
   readonly #began = new Map<string, { readonly ended: Tag; readonly writes: boolean }>();
+  private readonly report: Report;
 
-  constructor(private readonly report: Report) {}
+  constructor(report: Report) {
+    this.report = report;
+  }
 
   traced(node: string, traced: TraceEvent): void {
     const event = traced as OperationEvent;

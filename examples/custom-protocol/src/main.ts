@@ -1,6 +1,6 @@
 import { allFaults, rough, simulate } from 'synod/core/simulation';
-import { countsDuplicates, skipsPersist } from './planted.js';
-import { atomicRegisterOn } from './subject.js';
+import { countsDuplicates, skipsPersist } from './planted.ts';
+import { atomicRegisterOn } from './subject.ts';
 
 const NODES = ['a', 'b', 'c'];
 const hostile = { duration: 4000, faults: allFaults, network: rough };

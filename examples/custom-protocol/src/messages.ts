@@ -9,7 +9,7 @@ import {
   type RecordDataDirectory,
   type WireMessages,
 } from 'synod/core/consensus';
-import type { Call, Outcome } from './call.js';
+import type { Call, Outcome } from './call.ts';
 
 /** Orders writes: a counter, and a name that is unique to one incarnation of one node. Tags compare like ballots. */
 export type Tag = Ballot;

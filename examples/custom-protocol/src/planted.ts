@@ -1,6 +1,6 @@
 import { concatMap, filter } from 'rxjs';
 import { decorate } from 'synod';
-import { Kind } from './acceptor-log.js';
+import { Kind } from './acceptor-log.ts';
 
 /** Counts replies instead of acceptors: each reply with a value arrives twice, the second time under another acceptor's name. */
 export const countsDuplicates = decorate(

@@ -2,11 +2,11 @@ import type { ServiceIdentifier } from 'inversify';
 import { type Codec, ConfigurationError, msgpack, NODE_IDENTITY, ProtocolPart } from 'synod';
 import { type Actor, admitted, PROTOCOL, type Protocol, QUORUMS, type QuorumSystem, quorumsOf, react } from 'synod/core/consensus';
 import { LIMITS } from 'synod/core/transport';
-import { Acceptor } from './acceptor.js';
-import { type AtomicRegisterClient, Client } from './client.js';
-import { Coordinator } from './coordinator.js';
-import { type AcceptorMessage, acceptorWire, type CoordinatorMessage, coordinatorWire } from './messages.js';
-import { type AtomicRegisterOptions, withDefaults } from './options.js';
+import { Acceptor } from './acceptor.ts';
+import { type AtomicRegisterClient, Client } from './client.ts';
+import { Coordinator } from './coordinator.ts';
+import { type AcceptorMessage, acceptorWire, type CoordinatorMessage, coordinatorWire } from './messages.ts';
+import { type AtomicRegisterOptions, withDefaults } from './options.ts';
 
 const COORDINATOR = Symbol('coordinator') as ServiceIdentifier<Actor<CoordinatorMessage>>;
 const ACCEPTOR = Symbol('acceptor') as ServiceIdentifier<Actor<AcceptorMessage>>;

@@ -3,9 +3,9 @@ import { colocated, group } from 'synod';
 import { register, type Subject, type Workload } from 'synod/core/simulation';
 import type { Phrasebook } from 'synod/core/tracing';
 import { logStorage } from 'synod/storage-file/log';
-import type { AtomicRegisterClient } from './client.js';
-import { atomicRegisterCoverage, tagOrder } from './invariants.js';
-import { atomicRegister } from './protocol.js';
+import type { AtomicRegisterClient } from './client.ts';
+import { atomicRegisterCoverage, tagOrder } from './invariants.ts';
+import { atomicRegister } from './protocol.ts';
 
 /** Clients read as often as they write. Every written value is unique, so it identifies its writer. */
 const workload: Workload<AtomicRegisterClient<string>> = {

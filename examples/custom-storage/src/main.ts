@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { colocated, MemoryNetwork, memoryTransport, replicated, startNode } from 'synod';
-import { oneFileStorage } from './one-file-storage.js';
+import { oneFileStorage } from './one-file-storage.ts';
 
 const counter = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
 const cluster = colocated(['a']);

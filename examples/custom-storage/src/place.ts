@@ -1,7 +1,7 @@
 import { always, quickDisk, SeededRandom, SimulatedDisk, VirtualScheduler } from 'synod/core/simulation';
 import { type Disk, defineStorage, type Storage } from 'synod/core/storage';
 import type { StoragePlace, StorageUnderTest } from 'synod/core/testing';
-import { oneFileDriver } from './one-file-storage.js';
+import { oneFileDriver } from './one-file-storage.ts';
 
 const noDelay = always(0);
 const WRITING = /^(create|rename|remove|write|writeDurably|sync|syncDirectory|truncate)$/;

@@ -1,6 +1,6 @@
 import { after, describe, it } from 'node:test';
 import { storageSuite } from 'synod/core/testing';
-import { postgresStorages } from './postgres-place.js';
+import { postgresStorages } from './postgres-place.ts';
 
 const url = process.env.POSTGRES_URL;
 if (!url) throw new Error('Set POSTGRES_URL to a database for tests, such as postgres://localhost/test');

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import pg from 'pg';
 import type { StoragePlace, StorageUnderTest } from 'synod/core/testing';
-import { postgresStorage, TABLES } from './postgres-storage.js';
+import { postgresStorage, TABLES } from './postgres-storage.ts';
 
 const forEachTable = (statement: (table: string) => string) => ['owner', 'records', 'checkpoints', 'chunks'].map(statement).join(';');
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { StorageError } from 'synod';
 import { defineStorage } from 'synod/core/storage';
-import { postgresSession } from './postgres-session.js';
+import { postgresSession } from './postgres-session.ts';
 
 export const TABLES = `
   CREATE TABLE IF NOT EXISTS owner (cluster text, node text, generation text);

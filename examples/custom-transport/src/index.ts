@@ -1,2 +1,2 @@
-export { redisTransport } from './redis-transport.js';
-export { type WebSocketOptions, webSocketTransport } from './web-socket-transport.js';
+export { redisTransport } from './redis-transport.ts';
+export { type WebSocketOptions, webSocketTransport } from './web-socket-transport.ts';

@@ -1,5 +1,5 @@
 import { colocated, memoryStorage, replicated, startNode } from 'synod';
-import { webSocketTransport } from './index.js';
+import { webSocketTransport } from './index.ts';
 
 const counter = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Part } from 'synod';
 import { alreadyRunningError, DROP_REASONS, defineTransport, isPlainName } from 'synod/core/transport';
-import { redisConnection } from './redis-connection.js';
+import { redisConnection } from './redis-connection.ts';
 
 const MAX_QUEUE_BYTES = 16 * 1024 * 1024;
 const ignore = () => {};

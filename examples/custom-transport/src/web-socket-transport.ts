@@ -34,11 +34,12 @@ class WebSocketDriver implements TransportDriver {
   readonly #missedHeartbeats = new Map<WebSocket, number>();
   readonly #timers = new Set<NodeJS.Timeout>();
   readonly #server = createServer((_, response) => response.writeHead(426).end());
+  private readonly host: TransportHost;
+  private readonly options: WebSocketOptions;
 
-  constructor(
-    private readonly host: TransportHost,
-    private readonly options: WebSocketOptions,
-  ) {
+  constructor(host: TransportHost, options: WebSocketOptions) {
+    this.host = host;
+    this.options = options;
     this.#peers = new Map(Object.entries(options.peers).filter(([node]) => node !== host.self));
     for (const [node, at] of this.#peers)
       if (!/^wss?:\/\/./.test(at))

@@ -1,20 +1,29 @@
 import { Container, ContainerModule } from 'inversify';
-import { METRICS, parentContainer, service } from 'synod';
-import { ledger } from './ledger.js';
-import { Statistics, Tariff } from './services.js';
-import { Teller } from './teller.js';
+import { type ClientOf, clientToken, METRICS, parentContainer, service } from 'synod';
+import { Ledger, ledger } from './ledger.ts';
+import { Statistics, Tariff } from './services.ts';
+import { Teller } from './teller.ts';
 
 export const createApp = () => {
   const container = new Container();
-  container.bind(Tariff).toSelf().inSingletonScope();
-  container.bind(Teller).toSelf().inSingletonScope();
+  container
+    .bind(Tariff)
+    .toDynamicValue(() => new Tariff().load())
+    .inSingletonScope()
+    .onDeactivation((tariff) => tariff.close());
+  container.bind(Ledger).toResolvedValue((tariff: Tariff) => new Ledger(tariff), [Tariff]);
+  container.bind(Teller).toResolvedValue((client: ClientOf<typeof ledger>) => new Teller(client), [clientToken(ledger)]);
 
-  // The node loads this module into its own container.
+  // Each node loads this module into its own container.
   const statistics = new ContainerModule(({ bind }) => {
-    bind(METRICS).to(Statistics).inSingletonScope();
+    bind(Statistics)
+      .toSelf()
+      .inSingletonScope()
+      .onDeactivation((each) => each.report());
+    bind(METRICS).toService(Statistics);
   });
 
   const lifecycle = service(() => ({ start: async () => {}, stop: () => container.unbindAllAsync() }));
 
-  return { container, parts: [parentContainer(container), statistics, lifecycle, ledger] };
+  return { container, lifecycle, parts: [parentContainer(container), statistics, ledger] };
 };

@@ -1,7 +1,7 @@
 import { Container } from 'inversify';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, parentContainer, replicated, startNode } from 'synod';
 import { fastPaxos } from 'synod/fast-paxos';
-import { Audit, auditedAcceptor } from './audited-acceptor.js';
+import { Audit, auditedAcceptor } from './audited-acceptor.ts';
 
 const app = new Container();
 app.bind(Audit).toSelf().inSingletonScope();

@@ -1,8 +1,6 @@
-import { inject, injectable } from 'inversify';
 import { type Address, formatBallot, sameBallot } from 'synod/core/consensus';
 import { Kind, type Prepare, plugin, type RoleContext, VotingState } from 'synod/core/multi-paxos';
 
-@injectable()
 export class Audit {
   readonly promises: { group: string; node: string; ballot: string }[] = [];
 
@@ -12,9 +10,12 @@ export class Audit {
 }
 
 /** Reports each promise that it gives in an election. The built-in acceptor handles all other messages. */
-@injectable()
 export class AuditedAcceptor {
-  constructor(@inject(Audit) private readonly audit: Audit) {}
+  private readonly audit: Audit;
+
+  constructor(audit: Audit) {
+    this.audit = audit;
+  }
 
   [Kind.prepare](message: Prepare, from: Address, { context, delegate }: RoleContext): void {
     const voting = VotingState.of(context);
@@ -24,4 +25,7 @@ export class AuditedAcceptor {
   }
 }
 
-export const auditedAcceptor = plugin({ name: 'audit/1', roles: { acceptor: AuditedAcceptor } });
+export const auditedAcceptor = plugin({
+  name: 'audit/1',
+  roles: { acceptor: { inject: [Audit], create: (audit: Audit) => new AuditedAcceptor(audit) } },
+});

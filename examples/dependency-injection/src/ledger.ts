@@ -1,12 +1,13 @@
-import { inject, injectable } from 'inversify';
 import { group, multiPaxos, type StateMachine, stateMachine } from 'synod';
-import { Tariff } from './services.js';
+import type { Tariff } from './services.ts';
 
-@injectable()
 export class Ledger implements StateMachine<{ deposit: number }, number, 'balance', number> {
   #balance = 0;
+  private readonly tariff: Tariff;
 
-  constructor(@inject(Tariff) private readonly tariff: Tariff) {}
+  constructor(tariff: Tariff) {
+    this.tariff = tariff;
+  }
 
   apply({ deposit }: { deposit: number }): number {
     this.#balance += this.tariff.afterFee(deposit);

@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import { httpStatus, runNode } from 'synod/run';
-import { createApp } from './app.js';
-import { Teller } from './teller.js';
+import { createApp } from './app.ts';
+import { Teller } from './teller.ts';
 
-const { container, parts } = createApp();
+const { container, lifecycle, parts } = createApp();
 
-await runNode(parts, () => {
+await runNode([...parts, lifecycle], () => {
   const teller = container.get(Teller);
   teller.balance$().subscribe((balance) => console.log('balance:', balance));
 

@@ -1,27 +1,22 @@
-import { injectable, postConstruct, preDestroy } from 'inversify';
-
 /** Belongs to the application. The state machine may use it, because it gives the same answers on every node. */
-@injectable()
 export class Tariff {
   #fee = 0;
 
-  @postConstruct()
-  async load(): Promise<void> {
+  async load(): Promise<this> {
     this.#fee = await Promise.resolve(1);
+    return this;
   }
 
   afterFee(amount: number): number {
     return amount - this.#fee;
   }
 
-  @preDestroy()
   close(): void {
     console.log('tariff closed');
   }
 }
 
 /** Belongs to one node. */
-@injectable()
 export class Statistics {
   #commands = 0;
 
@@ -29,7 +24,6 @@ export class Statistics {
     if (name === 'commands.done') this.#commands += by;
   }
 
-  @preDestroy()
   report(): void {
     console.log('commands through this node:', this.#commands);
   }

@@ -1,11 +1,13 @@
-import { inject, injectable } from 'inversify';
 import type { Observable } from 'rxjs';
-import { type ClientOf, clientToken, watch$ } from 'synod';
-import { ledger } from './ledger.js';
+import { type ClientOf, watch$ } from 'synod';
+import type { ledger } from './ledger.ts';
 
-@injectable()
 export class Teller {
-  constructor(@inject(clientToken(ledger)) private readonly client: ClientOf<typeof ledger>) {}
+  private readonly client: ClientOf<typeof ledger>;
+
+  constructor(client: ClientOf<typeof ledger>) {
+    this.client = client;
+  }
 
   deposit(amount: number): Promise<number> {
     return this.client.submit({ deposit: amount }, { deadline: 30_000 });

@@ -1,2 +1,2 @@
-await import('./simulate.js');
-await import('./rollout.js');
+await import('./simulate.ts');
+await import('./rollout.ts');

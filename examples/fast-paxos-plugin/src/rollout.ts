@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type GroupStatus, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, startNode } from 'synod';
 import { whyNotReady } from 'synod/operator';
-import { cluster, shopAt } from './trial/deployment.js';
+import { cluster, shopAt } from './trial/deployment.ts';
 
 const KEYS = Array.from({ length: 20 }, (_, i) => `counter ${i}`);
 /** A leader needs this long to be elected, and to notice that its fast quorum is slow. */

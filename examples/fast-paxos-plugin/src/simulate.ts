@@ -3,8 +3,8 @@ import { allFaults, exactlyOnce, linearizableList, listWorkload, RecordingMachin
 import { fastPaxos } from 'synod/fast-paxos';
 import { fastPaxosCoverage, fastPaxosInvariants } from 'synod/fast-paxos/simulation';
 import { logStorage } from 'synod/storage-file/log';
-import { homeQuorums, homeSite } from './index.js';
-import { lagReports } from './lag-reports.js';
+import { homeQuorums, homeSite } from './index.ts';
+import { lagReports } from './lag-reports.ts';
 
 const topology = colocated(['a', 'b', 'c', 'd', 'e']);
 const home = ['a', 'b', 'c'];

@@ -1,5 +1,5 @@
 import { runNode } from 'synod/run';
-import { httpStore, values } from './store.js';
+import { httpStore, values } from './store.ts';
 
 /** The peer address and the HTTP port of each node. */
 const NODES = {

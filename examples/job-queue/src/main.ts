@@ -1,9 +1,9 @@
 import { onStage } from '@synod/example-processes';
-import { play } from './story.js';
+import { play } from './story.ts';
 
 const HELP = `A job queue that loses no job: BullMQ on three nodes of the store, which are killed in turn.
 
-  node examples/job-queue/dist/main.js
+  node examples/job-queue/src/main.ts
 
 It takes no options. Nodes, producer and workers are separate processes, which listen on free ports of this machine and keep their data
 in the system's temporary directory. It takes about half a minute, and exits with 0 if every job was done.

@@ -17,13 +17,11 @@ const PROGRAM = join(dirname(createRequire(import.meta.url).resolve('synod/redis
 export class Nodes {
   readonly #file: string;
   readonly #running = new Map<string, ChildProcess>();
+  readonly doors: Readonly<Record<string, Door>>;
 
   /** `peers`: the peer address of each node. */
-  constructor(
-    directory: string,
-    readonly doors: Readonly<Record<string, Door>>,
-    peers: Readonly<Record<string, string>>,
-  ) {
+  constructor(directory: string, doors: Readonly<Record<string, Door>>, peers: Readonly<Record<string, string>>) {
+    this.doors = doors;
     this.#file = join(directory, 'store.json');
     const nodes = Object.entries(doors).map(([id, { host, port }]) => ({ id, address: peers[id], redis: `${host}:${port}` }));
     writeFileSync(this.#file, JSON.stringify({ cluster: 'jobs', storage: 'file', data: 'data', nodes }));

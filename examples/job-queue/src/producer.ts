@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settingsOf, tell } from '@synod/example-processes';
 import { Queue } from 'bullmq';
-import { connectionTo, QUEUE, type Settings } from './queue.js';
+import { connectionTo, QUEUE, type Settings } from './queue.ts';
 
 /** Reported when the queue has acknowledged a job. */
 export interface Added {

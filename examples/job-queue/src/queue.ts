@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'bullmq';
-import type { Door } from './nodes.js';
+import type { Door } from './nodes.ts';
 
 export const QUEUE = 'invoices';
 

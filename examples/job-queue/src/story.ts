@@ -1,15 +1,15 @@
 import { freePlaces, type Stage } from '@synod/example-processes';
-import { type Door, Nodes } from './nodes.js';
-import type { Added } from './producer.js';
-import type { Settings } from './queue.js';
-import type { Written } from './worker.js';
+import { type Door, Nodes } from './nodes.ts';
+import type { Added } from './producer.ts';
+import type { Settings } from './queue.ts';
+import type { Written } from './worker.ts';
 
 const IDS = ['a', 'b', 'c'];
 
 /** The number of orders before a node is killed, and while it is down. */
 const SOME = 20;
 
-const program = (name: string): URL => new URL(`${name}.js`, import.meta.url);
+const program = (name: string): URL => new URL(`${name}.ts`, import.meta.url);
 
 const doorOf = (place: string): Door => {
   const { hostname, port } = new URL(place.replace('tcp:', 'http:'));

@@ -1,6 +1,6 @@
 import { settingsOf, tell } from '@synod/example-processes';
 import { Worker } from 'bullmq';
-import { connectionTo, QUEUE, type Settings } from './queue.js';
+import { connectionTo, QUEUE, type Settings } from './queue.ts';
 
 /** Reported when the worker has written an invoice. */
 export interface Written {

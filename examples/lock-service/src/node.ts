@@ -2,7 +2,7 @@ import { serve, settingsOf } from '@synod/example-processes';
 import { createNode } from 'synod';
 import { fileStorage } from 'synod/storage-file';
 import { zmqTransport } from 'synod/transport-zmq';
-import { cluster, locks } from './deployment.js';
+import { cluster, locks } from './deployment.ts';
 
 /** The startup settings of a node process. */
 export interface NodeSettings {

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { type Child, freePlaces, Leadership, type NodeWords, type Places, type Stage } from '@synod/example-processes';
-import { NODES } from './deployment.js';
-import { FencedLedger } from './fenced-ledger.js';
-import type { NodeSettings } from './node.js';
-import type { Order, WorkerSettings, WorkerWords } from './worker.js';
+import { NODES } from './deployment.ts';
+import { FencedLedger } from './fenced-ledger.ts';
+import type { NodeSettings } from './node.ts';
+import type { Order, WorkerSettings, WorkerWords } from './worker.ts';
 
 /** The lease duration, in ms. */
 const LEASE = 2000;
@@ -13,11 +13,13 @@ export class Story {
   readonly #ledger = new FencedLedger();
   readonly #leadership = new Leadership();
   readonly #nodes = new Map<string, Child<NodeWords>>();
+  private readonly stage: Stage;
+  private readonly places: Places;
 
-  private constructor(
-    private readonly stage: Stage,
-    private readonly places: Places,
-  ) {}
+  private constructor(stage: Stage, places: Places) {
+    this.stage = stage;
+    this.places = places;
+  }
 
   static async begin(stage: Stage): Promise<Story> {
     return new Story(stage, await freePlaces(NODES));
@@ -80,7 +82,7 @@ export class Story {
       door: this.places.doors[self] as string,
       directory: join(this.stage.directory, self),
     };
-    const node = this.stage.start<NodeWords>(`node ${self}`, new URL('node.js', import.meta.url), settings, (word) =>
+    const node = this.stage.start<NodeWords>(`node ${self}`, new URL('node.ts', import.meta.url), settings, (word) =>
       this.#leadership.hear(self, word),
     );
     this.#nodes.set(self, node);
@@ -90,7 +92,7 @@ export class Story {
   #worker(self: string): Child<WorkerWords> {
     const settings: WorkerSettings = { self, doors: this.places.doors, lease: LEASE };
     let before = '';
-    return this.stage.start<WorkerWords>(self, new URL('worker.js', import.meta.url), settings, (word) => {
+    return this.stage.start<WorkerWords>(self, new URL('worker.ts', import.meta.url), settings, (word) => {
       if (word.is !== 'waiting' || word.why === before) return;
       before = word.why;
       this.#tell(`${self} waits: ${word.why}`);

@@ -2,7 +2,7 @@ import { serve, settingsOf, tell } from '@synod/example-processes';
 import { createNode } from 'synod';
 import { type Grant, LockClient } from 'synod/coordination';
 import { zmqTransport } from 'synod/transport-zmq';
-import { cluster, locks } from './deployment.js';
+import { cluster, locks } from './deployment.ts';
 
 export interface WorkerSettings {
   readonly self: string;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { freePlaces, onStage } from '@synod/example-processes';
 import { colocated, logger, silentLogger, startNode } from 'synod';
 import { tcpTransport } from 'synod/transport-tcp';
-import type { Report, Settings } from './node.js';
-import { shop } from './order.js';
+import type { Report, Settings } from './node.ts';
+import { shop } from './order.ts';
 
 const NODES = ['a', 'b', 'c'];
 const STEP_TIMEOUT_MS = 120_000;
@@ -13,7 +13,7 @@ await onStage(STEP_TIMEOUT_MS, async ({ directory, start, tell: print }) => {
   const peers = Object.fromEntries(Object.entries((await freePlaces(NODES)).peers).map(([id, url]) => [id, new URL(url).host]));
   await mkdir(join(directory, 'charges'));
   const children = NODES.map((self) => {
-    const child = start<Report>(self, new URL('node.js', import.meta.url), { self, peers, directory } satisfies Settings, (report) => {
+    const child = start<Report>(self, new URL('node.ts', import.meta.url), { self, peers, directory } satisfies Settings, (report) => {
       if (report.is !== 'charging') return;
       print(`node ${self} charges with idempotency key ${report.idempotencyKey}`);
       if (!report.isFirst) return;

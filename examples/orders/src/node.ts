@@ -6,7 +6,7 @@ import { ContainerModule } from 'inversify';
 import { colocated, createNode, logger, silentLogger } from 'synod';
 import { fileStorage } from 'synod/storage-file';
 import { tcpTransport } from 'synod/transport-tcp';
-import { PAYMENTS, type Payments, shop } from './order.js';
+import { Order, type Payments, shop } from './order.ts';
 
 export interface Settings {
   readonly self: string;
@@ -35,7 +35,7 @@ serve(
     tcpTransport({ listen: peers[self] as string, peers }),
     fileStorage({ directory: join(directory, self) }),
     logger(silentLogger),
-    new ContainerModule(({ bind }) => void bind(PAYMENTS).toConstantValue(payments)),
+    new ContainerModule(({ bind }) => void bind(Order).toDynamicValue(() => new Order(payments))),
     shop,
   ),
 );

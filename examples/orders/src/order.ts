@@ -1,4 +1,3 @@
-import { inject } from 'inversify';
 import { DurableActor, durableActors } from 'synod/durable-actors';
 
 export interface Payments {
@@ -6,13 +5,13 @@ export interface Payments {
   charge(total: number, options: { idempotencyKey: string; signal: AbortSignal }): Promise<void>;
 }
 
-export const PAYMENTS = Symbol('payments');
-
 export class Order extends DurableActor {
   state = { status: 'new' as 'new' | 'placed' | 'paying' | 'paid' | 'expired', total: 0 };
+  private readonly payments: Payments;
 
-  constructor(@inject(PAYMENTS) private readonly payments: Payments) {
+  constructor(payments: Payments) {
     super();
+    this.payments = payments;
   }
 
   place(total: number, expiresInMs: number): void {

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { settingsOf, tell } from '@synod/example-processes';
 import { startNode } from 'synod';
 import { tcpTransport } from 'synod/transport-tcp';
-import { cluster, type Order, orders } from './deployment.js';
-import { SavedPosition } from './saved-position.js';
+import { cluster, type Order, orders } from './deployment.ts';
+import { SavedPosition } from './saved-position.ts';
 
 export interface MailerSettings {
   readonly peers: Readonly<Record<string, string>>;

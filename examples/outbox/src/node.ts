@@ -2,7 +2,7 @@ import { serve, settingsOf } from '@synod/example-processes';
 import { createNode } from 'synod';
 import { fileStorage } from 'synod/storage-file';
 import { tcpTransport } from 'synod/transport-tcp';
-import { cluster, orders } from './deployment.js';
+import { cluster, orders } from './deployment.ts';
 
 /** The startup settings of a node process. */
 export interface NodeSettings {

@@ -1,4 +1,4 @@
-import type { Mail } from './mailer.js';
+import type { Mail } from './mailer.ts';
 
 /** Delivers each mail once, by its key. Real mail services deduplicate too: by an `Idempotency-Key`, a message id or a unique column. */
 export class PostOffice {

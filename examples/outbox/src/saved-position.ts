@@ -2,7 +2,11 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 
 /** A consumer's position in the change feed of a group, stored in a file. */
 export class SavedPosition {
-  constructor(private readonly path: string) {}
+  private readonly path: string;
+
+  constructor(path: string) {
+    this.path = path;
+  }
 
   /** Undefined if no position was saved yet. */
   async read(): Promise<string | undefined> {

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { type Child, freePlaces, Leadership, type NodeWords, type Stage } from '@synod/example-processes';
 import { startNode } from 'synod';
 import { tcpTransport } from 'synod/transport-tcp';
-import { cluster, NODES, orders } from './deployment.js';
-import type { Mail, MailerSettings } from './mailer.js';
-import type { NodeSettings } from './node.js';
-import { PostOffice } from './post-office.js';
+import { cluster, NODES, orders } from './deployment.ts';
+import type { Mail, MailerSettings } from './mailer.ts';
+import type { NodeSettings } from './node.ts';
+import { PostOffice } from './post-office.ts';
 
 const ORDERS = 30;
 /** The mailer is killed after it has sent these mails, before they are acknowledged. */
@@ -20,11 +20,13 @@ export class Story {
   readonly #nodes = new Map<string, Child<NodeWords>>();
   #mailer: Child<Mail> | undefined;
   #allDelivered = (): void => {};
+  private readonly stage: Stage;
+  private readonly peers: Readonly<Record<string, string>>;
 
-  private constructor(
-    private readonly stage: Stage,
-    private readonly peers: Readonly<Record<string, string>>,
-  ) {}
+  private constructor(stage: Stage, peers: Readonly<Record<string, string>>) {
+    this.stage = stage;
+    this.peers = peers;
+  }
 
   static async begin(stage: Stage): Promise<Story> {
     const { peers } = await freePlaces(NODES);
@@ -74,12 +76,12 @@ export class Story {
 
   #startMailer(): void {
     const settings: MailerSettings = { peers: this.peers, position: join(this.stage.directory, 'position') };
-    this.#mailer = this.stage.start<Mail>('mailer', new URL('mailer.js', import.meta.url), settings, (mail) => this.#take(mail));
+    this.#mailer = this.stage.start<Mail>('mailer', new URL('mailer.ts', import.meta.url), settings, (mail) => this.#take(mail));
   }
 
   #startNode(self: string): void {
     const settings: NodeSettings = { self, peers: this.peers, directory: join(this.stage.directory, self) };
-    const program = new URL('node.js', import.meta.url);
+    const program = new URL('node.ts', import.meta.url);
     this.#nodes.set(
       self,
       this.stage.start<NodeWords>(`node ${self}`, program, settings, (word) => this.#leadership.hear(self, word)),

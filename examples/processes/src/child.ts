@@ -11,14 +11,11 @@ export class Child<Words extends Word = Word> {
   readonly #process: ChildProcess;
   /** Resolves when the process has exited. */
   readonly ended: Promise<unknown>;
+  readonly name: string;
 
   /** `settings` must be plain data. `heard` is called with each message. */
-  constructor(
-    readonly name: string,
-    program: URL,
-    settings: object,
-    heard: (word: Words) => void = () => {},
-  ) {
+  constructor(name: string, program: URL, settings: object, heard: (word: Words) => void = () => {}) {
+    this.name = name;
     this.#process = fork(program, [JSON.stringify(settings)], { stdio: ['pipe', 'inherit', 'inherit', 'ipc'] });
     this.#process.on('message', heard);
     this.ended = once(this.#process, 'close');

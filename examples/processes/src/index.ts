@@ -5,9 +5,9 @@
  * - `freePlaces` finds free ports.
  * - `serve` runs in a child process. It starts the node, and reports to the parent when the node is running and when it becomes the leader.
  */
-export { Child, type Word } from './child.js';
-export { freePlaces, type Places } from './free-places.js';
-export { Leadership } from './leadership.js';
-export { type NodeWords, serve } from './serve.js';
-export { onStage, type Stage } from './stage.js';
-export { settingsOf, tell } from './words.js';
+export { Child, type Word } from './child.ts';
+export { freePlaces, type Places } from './free-places.ts';
+export { Leadership } from './leadership.ts';
+export { type NodeWords, serve } from './serve.ts';
+export { onStage, type Stage } from './stage.ts';
+export { settingsOf, tell } from './words.ts';

@@ -1,4 +1,4 @@
-import type { NodeWords } from './serve.js';
+import type { NodeWords } from './serve.ts';
 
 /** Tracks the leader from the nodes' election reports. The highest ballot wins, regardless of the order of arrival. */
 export class Leadership {

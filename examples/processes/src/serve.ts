@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs';
 import type { Node } from 'synod';
-import type { Word } from './child.js';
-import { tell } from './words.js';
+import type { Word } from './child.ts';
+import { tell } from './words.ts';
 
 /** A node's reports to the parent process: that it is running, and each election that it wins, with the ballot round. */
 export type NodeWords = { readonly is: 'running' } | { readonly is: 'leading'; readonly round: number };

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Child, type Word } from './child.js';
+import { Child, type Word } from './child.ts';
 
 /** The environment of an example: its child processes, and a directory for their data. */
 export interface Stage {

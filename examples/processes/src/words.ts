@@ -1,4 +1,4 @@
-import type { Word } from './child.js';
+import type { Word } from './child.ts';
 
 /** The startup settings of this process. */
 export const settingsOf = <Settings>(): Settings => JSON.parse(process.argv[2] ?? 'null') as Settings;

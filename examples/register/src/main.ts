@@ -1,7 +1,7 @@
 import { filter, firstValueFrom } from 'rxjs';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, RefusedError, startNode, UnknownOutcomeError } from 'synod';
-import { LostAnswers, Meter } from './observed.js';
-import { sell, type Tickets, tickets } from './tickets.js';
+import { LostAnswers, Meter } from './observed.ts';
+import { sell, type Tickets, tickets } from './tickets.ts';
 
 const ids = ['north', 'south', 'west'];
 const network = new MemoryNetwork();

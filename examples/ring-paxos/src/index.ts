@@ -1,2 +1,2 @@
-export { ringPaxos } from './ring-paxos.js';
-export { losesSome, ringOn } from './subject.js';
+export { ringPaxos } from './ring-paxos.ts';
+export { losesSome, ringOn } from './subject.ts';

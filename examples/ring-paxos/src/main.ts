@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type Child, freePlaces, type NodeWords, onStage } from '@synod/example-processes';
-import type { Added, NodeSettings } from './node.js';
+import type { Added, NodeSettings } from './node.ts';
 
 const NODES = ['a', 'b', 'c'];
 
@@ -8,7 +8,7 @@ await onStage(60_000, async (stage) => {
   const { peers } = await freePlaces(NODES);
   const start = (self: string): Child<NodeWords | Added> => {
     const settings: NodeSettings = { self, peers, directory: join(stage.directory, self) };
-    return stage.start(`node ${self}`, new URL('node.js', import.meta.url), settings);
+    return stage.start(`node ${self}`, new URL('node.ts', import.meta.url), settings);
   };
   const [a, b, c] = NODES.map(start) as [Child<NodeWords | Added>, Child<NodeWords | Added>, Child<NodeWords | Added>];
   const add = async (node: Child<NodeWords | Added>, by: number): Promise<void> => {

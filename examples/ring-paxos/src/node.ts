@@ -2,7 +2,7 @@ import { serve, settingsOf, tell } from '@synod/example-processes';
 import { colocated, createNode, replicated } from 'synod';
 import { fileStorage } from 'synod/storage-file';
 import { tcpTransport } from 'synod/transport-tcp';
-import { ringPaxos } from './ring-paxos.js';
+import { ringPaxos } from './ring-paxos.ts';
 
 /** The startup settings of a node process. */
 export interface NodeSettings {

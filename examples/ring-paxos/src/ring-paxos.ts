@@ -15,9 +15,11 @@ const pass = message<Pass>('pass', { ballot, first: index, entries, commit: inde
 /** Sends each proposal to one acceptor. Acceptors that have not replied recently, or were skipped, receive it directly. */
 class RingPhase2 extends Proposals {
   #alive: ReadonlySet<string> = new Set();
+  private readonly term: Phase2Context;
 
-  constructor(private readonly term: Phase2Context) {
+  constructor(term: Phase2Context) {
     super(term);
+    this.term = term;
   }
 
   override beat(now: number, alive: ReadonlySet<string>): void {

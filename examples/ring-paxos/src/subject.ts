@@ -12,7 +12,7 @@ import {
 } from 'synod/core/simulation';
 import { multiPaxosPhrases } from 'synod/core/tracing';
 import { logStorage } from 'synod/storage-file/log';
-import { ringPaxos } from './ring-paxos.js';
+import { ringPaxos } from './ring-paxos.ts';
 
 /** The system under test: a list replicated over a ring. `parts` may modify it, for example to plant a bug. */
 export const ringOn = (nodes: readonly string[], ...parts: readonly ContainerModule[]): Subject<ListClient> => {

@@ -8,7 +8,7 @@ import { whyNotReady } from 'synod/operator';
 import { fileStorage } from 'synod/storage-file';
 import { natsTransport } from 'synod/transport-nats';
 import { tcpTransport } from 'synod/transport-tcp';
-import { freeAddresses, startNatsServer } from './servers.js';
+import { freeAddresses, startNatsServer } from './servers.ts';
 
 const IDS = ['a', 'b', 'c'] as const;
 type Id = (typeof IDS)[number];

@@ -1,5 +1,5 @@
 import { group, multiPaxos, quorums, state, topology } from 'synod';
-import type { Deployment } from './deployments.js';
+import type { Deployment } from './deployments.ts';
 
 export const counter = state({
   initial: { total: 0 },

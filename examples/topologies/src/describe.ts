@@ -1,6 +1,6 @@
-import { compose } from './composition.js';
-import type { Deployment } from './deployments.js';
-import { toleranceOf } from './tolerance.js';
+import { compose } from './composition.ts';
+import type { Deployment } from './deployments.ts';
+import { toleranceOf } from './tolerance.ts';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'];
 

@@ -9,7 +9,7 @@ import {
   type RunningNode,
   startNode,
 } from 'synod';
-import { counter } from './composition.js';
+import { counter } from './composition.ts';
 
 const counters = group('counters', multiPaxos(), counter);
 

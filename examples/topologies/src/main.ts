@@ -1,7 +1,7 @@
-import { DEPLOYMENTS } from './deployments.js';
-import { describe } from './describe.js';
-import { runAndExit } from './node-process.js';
-import { runDeployment } from './run-deployment.js';
+import { DEPLOYMENTS } from './deployments.ts';
+import { describe } from './describe.ts';
+import { runAndExit } from './node-process.ts';
+import { runDeployment } from './run-deployment.ts';
 
 const width = Math.max(...Object.keys(DEPLOYMENTS).map((name) => name.length));
 const HELP = `Runs a deployment, each node a process over ZeroMQ with its data in files, and kills the nodes whose loss it tolerates.

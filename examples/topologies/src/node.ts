@@ -1,9 +1,9 @@
 import { startNode } from 'synod';
 import { fileStorage } from 'synod/storage-file';
 import { zmqTransport } from 'synod/transport-zmq';
-import { compose } from './composition.js';
-import { DEPLOYMENTS, type Deployment } from './deployments.js';
-import { serveParent } from './node-process.js';
+import { compose } from './composition.ts';
+import { DEPLOYMENTS, type Deployment } from './deployments.ts';
+import { serveParent } from './node-process.ts';
 
 /** The startup settings of a node process. */
 export interface NodeSettings {

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startNode } from 'synod';
 import { zmqTransport } from 'synod/transport-zmq';
-import { compose } from './composition.js';
-import { type Deployment, LEADER } from './deployments.js';
-import { freeAddresses } from './free-addresses.js';
-import type { NodeSettings, Report } from './node.js';
-import { NodeProcess } from './node-process.js';
+import { compose } from './composition.ts';
+import { type Deployment, LEADER } from './deployments.ts';
+import { freeAddresses } from './free-addresses.ts';
+import type { NodeSettings, Report } from './node.ts';
+import { NodeProcess } from './node-process.ts';
 
 const COMMANDS = 5;
 const STEP_TIMEOUT_MS = 120_000;
@@ -20,7 +20,7 @@ export const runDeployment = async (name: string, deployment: Deployment, direct
   const nodes = new Map<string, NodeProcess<Report>>();
   const start = async (self: string): Promise<void> => {
     const settings: NodeSettings = { deployment: name, self, peers, clientBind: servers[self]!, directory: join(directory, self) };
-    nodes.set(self, await NodeProcess.start(new URL('node.js', import.meta.url), settings));
+    nodes.set(self, await NodeProcess.start(new URL('node.ts', import.meta.url), settings));
   };
   const reportsOf = (ids: readonly string[], query = false) => Promise.all(ids.map((id) => nodes.get(id)!.request({ query })));
   const findLeader = () => waitFor('a leader', async () => (await reportsOf([...nodes.keys()])).find(({ isLeader }) => isLeader)?.self);

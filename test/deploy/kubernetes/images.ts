@@ -39,7 +39,7 @@ export const imagesIn = (directory: string): Readonly<Record<string, Image>> => 
     mounts: { '/app': install(join(directory, name), inRepository(dirname(path)), inRepository(SYNOD)) },
   });
   const store = storeIn(install(join(directory, 'store'), BUNDLED, inRepository(SYNOD)));
-  const chat = program('chat', 'examples/chat/dist/node.js');
+  const chat = program('chat', 'examples/chat/src/node.ts');
   const list = program('list', 'test/deploy/kubernetes/list-program.mjs');
   return {
     'store:released': released,

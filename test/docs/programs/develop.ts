@@ -287,8 +287,9 @@ export const observed = removed[0];`,
     {
       before: "const test = (_title: string, body: () => Promise<void>) => body().then(() => 'passed');",
       replace: {
-        'onTestFinished, test }': 'onTestFinished }',
+        'expect, test }': 'expect }',
         '../src/': '../../../examples/dependency-injection/dist/',
+        ".ts'": ".js'",
         "test('a deposit": "export const observed = await test('a deposit",
       },
       expected: 'passed',

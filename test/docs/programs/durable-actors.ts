@@ -135,14 +135,14 @@ export const observed = [await actors.Order.state('o-1'), await actors.Order.sta
       before: `${TRIAL}\nconst test = (_title: string, body: () => Promise<void>) => body().then(() => 'passed');`,
       replace: {
         '{ expect, test }': '{ expect }',
-        "import { DAY, type Mailer, servicesWith, trials } from './trial.js';": '',
+        "import { DAY, type Mailer, servicesWith, trials } from './trial.ts';": '',
         "test('a trial": "export const observed = await test('a trial",
       },
       expected: 'passed',
     },
   ],
   'packages/durable-actors/operations.md': [
-    { before: TRIAL, replace: { "import { servicesWith, trials } from './trial.js';": '', ...TYPE_CHECK_ONLY } },
+    { before: TRIAL, replace: { "import { servicesWith, trials } from './trial.ts';": '', ...TYPE_CHECK_ONLY } },
     {
       before: `${TEST_BED}\n${BASE_CLASS}\nclass Order extends DurableActor {}`,
       after: 'export const observed = shop.options.onDisk;',

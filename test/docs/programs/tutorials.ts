@@ -18,8 +18,8 @@ const GETTING_STARTED: readonly Program[] = [
 
 const [DEPLOYMENT = '', NATS_TRANSPORT = ''] = filesOf('docs/guide/swap-the-transport.md');
 const DEPLOYMENT_IMPORTS = {
-  "import { cluster, counters } from './deployment.mjs';": '',
-  "import { transportFor } from './transport.mjs';": '',
+  "import { cluster, counters } from './deployment.mts';": '',
+  "import { transportFor } from './transport.mts';": '',
 };
 const IN_MEMORY = `import { MemoryNetwork, memoryTransport } from '@synod/core';
 ${DEPLOYMENT}
@@ -91,7 +91,7 @@ await place.remove();`,
 ];
 
 const [CONNECTION = '', , PRODUCER = ''] = filesOf('packages/redis-store/tutorial.md');
-const CONNECTION_IMPORT = "import { connection } from './connection.mjs';";
+const CONNECTION_IMPORT = "import { connection } from './connection.mts';";
 
 /** The worker's program runs all three files against a store of one node. Failover is tested with `examples/job-queue`. */
 const BULLMQ_TUTORIAL: readonly Program[] = [

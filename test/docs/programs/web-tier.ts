@@ -20,7 +20,7 @@ const observe = (value: string): string => `export const observed = ${value};\na
 /** The client that `docs/apps/frameworks.md` shows for Next.js. */
 export const CLIENT_ON_FIRST_USE: Program = {
   before: `${SERVER}\nconst clients: Awaited<ReturnType<typeof connect>>[] = [];`,
-  replace: { ']);': '], { env });\nclients.push(node);', './actors.js': '../../run/shop.js' },
+  replace: { ']);': '], { env });\nclients.push(node);', './actors.ts': '../../run/shop.js' },
   after: `const clientsAtImport = clients.length;
 for (const amount of [1, 2]) await (await actors()).Account('ada').topUp(amount);
 const node = clients[0]!;
@@ -32,7 +32,7 @@ export const WEB_TIER_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/apps/web-tier.md': [
     {
       before: `${SERVER}\nconst request = new Map([['Idempotency-Key', 'order-7']]);`,
-      replace: { ...WITH_VARIABLES, './actors.js': '../../run/shop.js' },
+      replace: { ...WITH_VARIABLES, './actors.ts': '../../run/shop.js' },
       after: observe("await server.of(served).Account('ada', { idempotencyKey: 'order-7' }).topUp(10)"),
       expected: 15,
     },

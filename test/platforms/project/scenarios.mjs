@@ -26,11 +26,10 @@ test("the guide's program keeps its total while a watcher restarts it after edit
   const cwd = newFolder();
   const source = guideBlockWith('createServer(');
   const save = (change) => writeFileSync(join(cwd, 'server.mts'), source.replace('+= by', change));
-  writeFileSync(join(cwd, 'tsconfig.json'), guideBlockWith('compilerOptions'));
   save('+= by');
   const [port, adminPort] = [await freePort(), await freePort()];
   const env = { PORT: port, SYNOD_OPERATOR: `127.0.0.1:${adminPort}` };
-  const watcher = new Child(t, [resolve('node_modules/tsx/dist/cli.mjs'), 'watch', 'server.mts'], { cwd, env });
+  const watcher = new Child(t, ['--watch', 'server.mts'], { cwd, env });
   const groupStatus = async () => JSON.parse(await request(adminPort, 'GET', '/status')).groups.counters;
 
   const expectWrite = async (total) => {

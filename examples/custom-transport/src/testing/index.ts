@@ -1,3 +1,3 @@
-export { startRedis } from './redis-server.js';
-export { redisTransports } from './redis-transports.js';
-export { webSocketTransports } from './web-socket-transports.js';
+export { startRedis } from './redis-server.ts';
+export { redisTransports } from './redis-transports.ts';
+export { webSocketTransports } from './web-socket-transports.ts';

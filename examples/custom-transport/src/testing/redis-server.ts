@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Broker } from 'synod/core/testing';
-import { freePorts } from './free-ports.js';
+import { freePorts } from './free-ports.ts';
 
 /** Starts a `redis-server` on a free loopback port. A test can suspend, kill and restart it. */
 export const startRedis = async (...args: string[]): Promise<Broker & { readonly url: string }> => {

@@ -1,6 +1,6 @@
 import { transportDriverUnderTest } from 'synod/core/testing';
-import { redisTransport } from '../redis-transport.js';
-import { startRedis } from './redis-server.js';
+import { redisTransport } from '../redis-transport.ts';
+import { startRedis } from './redis-server.ts';
 
 export const redisTransports = transportDriverUnderTest({
   name: 'Redis',

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { type TransportDriverTestOptions, transportDriverUnderTest } from 'synod/core/testing';
 import { WebSocket, WebSocketServer } from 'ws';
-import { webSocketTransport } from '../web-socket-transport.js';
-import { freePorts } from './free-ports.js';
+import { webSocketTransport } from '../web-socket-transport.ts';
+import { freePorts } from './free-ports.ts';
 
 const create: TransportDriverTestOptions['create'] = async ({ cluster, nodes, clients }) => {
   const ports = new Map((await freePorts(nodes.length)).map((port, i) => [nodes[i] as string, port]));

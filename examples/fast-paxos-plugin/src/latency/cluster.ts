@@ -14,7 +14,7 @@ import {
   state,
   tracing,
 } from 'synod';
-import { farAway } from './far-away.js';
+import { farAway } from './far-away.ts';
 
 type Counters = Group<ReplicatedClient<number, number>>;
 
@@ -29,11 +29,15 @@ const counter = state({
 
 /** Three nodes far from each other: one leads, and commands come from another. */
 export class Cluster {
-  private constructor(
-    private readonly counters: Counters,
-    readonly leader: RunningNode,
-    readonly others: readonly [RunningNode, RunningNode],
-  ) {}
+  private readonly counters: Counters;
+  readonly leader: RunningNode;
+  readonly others: readonly [RunningNode, RunningNode];
+
+  private constructor(counters: Counters, leader: RunningNode, others: readonly [RunningNode, RunningNode]) {
+    this.counters = counters;
+    this.leader = leader;
+    this.others = others;
+  }
 
   /** Resolves once a leader is elected and known to the node that submits commands. */
   static async start(protocol: ProtocolPart<ReplicatesStateMachine>, oneWayMs: number): Promise<Cluster> {

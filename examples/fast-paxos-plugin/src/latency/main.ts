@@ -1,7 +1,7 @@
 import { filter } from 'rxjs';
 import { multiPaxos, type ProtocolPart, type ReplicatesStateMachine } from 'synod';
 import { fastPaxos } from 'synod/fast-paxos';
-import { Cluster } from './cluster.js';
+import { Cluster } from './cluster.ts';
 
 /** One-way latency between nodes, in ms: much longer than a busy machine needs to process a message. */
 const ONE_WAY_MS = 40;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { startNode } from 'synod';
-import { cluster, shopAt } from './deployment.js';
-import { transportFor } from './transport.js';
+import { cluster, shopAt } from './deployment.ts';
+import { transportFor } from './transport.ts';
 
 const shop = shopAt('web', process.argv[2] ?? 'classic');
 const client = await startNode({ self: 'web', cluster }, transportFor('web'), shop);

@@ -3,8 +3,8 @@ import { colocated, decorate, multiPaxos, type Topology } from 'synod';
 import { election } from 'synod/core/multi-paxos';
 import { DurableActor, type DurableActors, durableActors } from 'synod/durable-actors';
 import { fastPaxos } from 'synod/fast-paxos';
-import { homeSite } from '../index.js';
-import { lagReports } from '../lag-reports.js';
+import { homeSite } from '../index.ts';
+import { lagReports } from '../lag-reports.ts';
 
 export const cluster: Topology = colocated(['a', 'b', 'c']);
 const home = ['a', 'b'];

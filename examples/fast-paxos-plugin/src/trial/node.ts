@@ -1,8 +1,8 @@
 import { startNode } from 'synod';
 import { operator } from 'synod/operator';
 import { fileStorage } from 'synod/storage-file';
-import { cluster, shopAt } from './deployment.js';
-import { transportFor } from './transport.js';
+import { cluster, shopAt } from './deployment.ts';
+import { transportFor } from './transport.ts';
 
 const operators = { a: '127.0.0.1:7301', b: '127.0.0.1:7302', c: '127.0.0.1:7303' };
 const [self, stage] = process.argv.slice(2) as [keyof typeof operators, string];

@@ -1,5 +1,5 @@
-import { runAndExit } from '../node-process.js';
-import { measure } from './measure.js';
+import { runAndExit } from '../node-process.ts';
+import { measure } from './measure.ts';
 
 const HELP = `The same requests on 3, 5, 7 and 9 processes: the CPU cost of a request on the busiest one, and the resulting throughput bound for
 as many machines.

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freeAddresses } from '../free-addresses.js';
-import { NodeProcess } from '../node-process.js';
-import type { Load, NodeSettings, Usage } from './node.js';
-import type { Kind } from './requests.js';
+import { freeAddresses } from '../free-addresses.ts';
+import { NodeProcess } from '../node-process.ts';
+import type { Load, NodeSettings, Usage } from './node.ts';
+import type { Kind } from './requests.ts';
 
 const CALLERS = 1000;
 
@@ -14,7 +14,7 @@ export const measure = async (directory: string, nodes: readonly (readonly strin
   const serving = nodes.filter((each) => each.includes('proposer')).length;
   const starting = Object.entries(roles).map(async ([self, ownRoles]) => {
     const settings: NodeSettings = { self, roles, peers, directory: join(directory, `${nodes.length}`, self) };
-    const child = await NodeProcess.start<Usage>(new URL('node.js', import.meta.url), settings);
+    const child = await NodeProcess.start<Usage>(new URL('node.ts', import.meta.url), settings);
     return { child, kind: ownRoles.join('+'), callers: ownRoles.includes('proposer') ? Math.ceil(CALLERS / serving) : 0 };
   });
   const processes = await Promise.all(starting);

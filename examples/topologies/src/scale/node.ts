@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { SynodError, startNode, topology } from 'synod';
 import { fileStorage } from 'synod/storage-file';
 import { tcpTransport } from 'synod/transport-tcp';
-import { serveParent } from '../node-process.js';
-import { handle, type Kind, stock } from './requests.js';
+import { serveParent } from '../node-process.ts';
+import { handle, type Kind, stock } from './requests.ts';
 
 /** The startup settings of a node process. */
 export interface NodeSettings {
