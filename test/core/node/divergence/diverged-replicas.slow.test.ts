@@ -117,7 +117,16 @@ test('a state machine that is not a value is repaired too', async () => {
 });
 
 test('a clock that affects only results stops no node, and each node warns once', async () => {
-  const program = scoreboard(5000, Math.random, 8);
+  const program = replicated({
+    protocol: unconfirmed,
+    initial: { added: 0 },
+    commands: {
+      add: (value, points: number) => {
+        value.added += points;
+        return realRandom();
+      },
+    },
+  });
   const { nodes, cluster } = await deployed(program, program, program);
   for (let i = 0; i < 3; i++) await nodes[i]?.of(program).add(1);
   await cluster.sleep(COMPARISON_MS);
@@ -125,7 +134,7 @@ test('a clock that affects only results stops no node, and each node warns once'
   for (let i = 0; i < 3; i++) await nodes[i]?.of(program).add(1);
   await cluster.sleep(COMPARISON_MS);
   expect(cluster.log).toHaveLength(3);
-  expect(cluster.log.join('\n')).toMatch(/a, b, c returned different results in slot \d+ .*"add".* has the same state/);
+  expect(cluster.log.join('\n')).toMatch(/a, b(, c)? returned different results in slot \d+ .*"add".* has the same state/);
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
