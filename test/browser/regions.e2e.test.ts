@@ -20,7 +20,10 @@ test('the example is compared at once, and one sentence that is in view on every
 
 test('the user enters regions, sees their write latencies, stops the comparison, and gets the program and a link', async () => {
   const { page, problems } = await open('regions.html');
-  await page.getByLabel('add a region').selectOption('Virginia');
+  // Keys only move through the list until Enter.
+  for (const key of ['ArrowDown', 'ArrowDown', 'v', 'i', 'Enter']) await page.getByLabel('add a region').press(key);
+  await page.getByLabel('writes per second in Virginia').waitFor();
+  expect(await page.locator('.places li').count()).toBe(4);
   await page.getByRole('button', { name: 'remove Dublin' }).click();
   await page.getByLabel('writes per second in Virginia').fill('50');
   await page.getByLabel('writes per second in Virginia').press('Tab');
@@ -50,7 +53,7 @@ test.each([
   expect(problems).toEqual([]);
 });
 
-test('a rate above the limit is refused, and a renamed region gets its own round-trip times or asks for them', async () => {
+test('a rate above the limit is refused, and a renamed region gets its own round-trip times, asks for them, or keeps the entered ones', async () => {
   const { page, problems } = await open('regions.html');
   const enter = async (label: string, text: string): Promise<void> => {
     await page.getByLabel(label).fill(text);
@@ -68,6 +71,10 @@ test('a rate above the limit is refused, and a renamed region gets its own round
   expect(await page.locator('.bars li').count()).toBe(0);
   for (const other of ['Paris', 'Frankfurt']) await enter(`round-trip time between Lagos and ${other}`, '90');
   await page.getByText('round-trip times: 10 to 90 ms').waitFor();
+  await enter('name of region 1', 'paris');
+  await page.getByText('Enter a name that no other region has.').waitFor();
+  await enter('name of region 1', 'Abuja');
+  expect(await page.getByLabel('round-trip time between Abuja and Paris').inputValue()).toBe('90');
   await page.locator('.bars li').first().waitFor();
   expect(problems).toEqual([]);
 });

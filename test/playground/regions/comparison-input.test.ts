@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { PRESETS, withRegionRenamed } from '../../../packages/playground/src/regions/cloud-regions.js';
-import { missingInputOf } from '../../../packages/playground/src/regions/comparison-input.js';
+import { missingInputOf, nameProblemOf, placeholderNameOf } from '../../../packages/playground/src/regions/comparison-input.js';
+import { programFor } from '../../../packages/playground/src/regions/example-program.js';
 import { linkTo, situationIn } from '../../../packages/playground/src/regions/url-fragment.js';
 import { writesIn } from '../../../packages/playground/src/regions/workload.js';
 
@@ -21,4 +22,24 @@ test('the round-trip times of an unknown region must be entered, also after a re
 test('a region with a very low write rate is still measured', () => {
   const places = europe.places.map((region, i) => ({ ...region, writes: [0.001, 50, 0][i] as number }));
   expect(new Set(writesIn({ ...europe, places }).map(({ node }) => node))).toEqual(new Set(['dublin', 'paris']));
+});
+
+test.each(['Lagos', 'Tokyo'])('the round-trip times that the user entered stay when their region is renamed to %s', (name) => {
+  const entered = { ...withRegionRenamed(europe, 2, 'Lagso'), roundTrips: [[], [20], [95, 85]] };
+  expect(withRegionRenamed(entered, 2, name).roundTrips).toEqual(entered.roundTrips);
+});
+
+test('two regions cannot have one name, whether it is typed, suggested or linked', () => {
+  expect([0, 1].map((index) => nameProblemOf(europe.places, index, 'PARIS'))).toEqual([
+    'Enter a name that no other region has.',
+    undefined,
+  ]);
+  expect(placeholderNameOf([{ name: 'another region', writes: 1 }])).toBe('another region 2');
+  expect(situationIn('Paris:5,paris:5;20;5')).toBeUndefined();
+});
+
+test('the example program raises only the timeouts that are too short for the distances', () => {
+  const programAt = (roundTripMs: number): string => programFor({ protocol: 'fastPaxos', roundTripMs }, ['a', 'b']);
+  expect(programAt(20)).toContain('fastPaxos({ confirm: false })');
+  expect(programAt(600)).toContain('fastPaxos({ confirm: false, retry: 900, election: { min: 1200 }, fast: { timeout: 900 } })');
 });

@@ -41,6 +41,12 @@ test('a write takes a round trip to the nearest majority, and one more to the le
   expect(worst[0]).toBeLessThan(100);
 });
 
+test.each([600, 1000])("with regions %i ms apart, a write takes one round trip in the leader's region, and two elsewhere", (ms) => {
+  const situation = { ...situationOf(['x', 'y', 'z'], [5, 5, 5]), roundTrips: [[], [ms], [ms, ms]] };
+  const { took } = measure('Multi-Paxos (leader in y)', situation, 0).served;
+  expect(took.map((latency) => Math.round((latency?.median ?? 0) / ms))).toEqual([2, 1, 2]);
+});
+
 test('with two regions, no write succeeds once one is lost', () => {
   const { losses } = measure('Egalitarian Paxos', situationOf(['Dublin', 'Paris'], [50, 50]), 1);
   expect(losses[0]?.longest).toEqual([undefined, Number.POSITIVE_INFINITY]);

@@ -1,4 +1,4 @@
-import type { Situation } from './comparison-input.js';
+import { isSameName, type Situation } from './comparison-input.js';
 
 /**
  * Cloud regions by location, each with its round-trip times in ms to the regions listed before it. They are the medians that Azure measured
@@ -27,9 +27,8 @@ export const SOURCE_OF_ZONES = 'https://www.xkyle.com/Measuring-AWS-Region-and-A
 
 export const KNOWN_REGIONS: readonly string[] = REGIONS.map(([region]) => region);
 
-/** Returns the position of a region in `REGIONS`, ignoring case and accents, or -1. */
-const indexOf = (name: string): number =>
-  KNOWN_REGIONS.findIndex((known) => known.localeCompare(name, 'en', { sensitivity: 'base' }) === 0);
+/** Returns the position of a region in `REGIONS`, or -1. */
+const indexOf = (name: string): number => KNOWN_REGIONS.findIndex((known) => isSameName(known, name));
 
 /** Returns the round-trip time in ms between two regions, or undefined if either is unknown. */
 const knownRoundTrip = (one: string, other: string): number | undefined => {
@@ -41,12 +40,16 @@ const knownRoundTrip = (one: string, other: string): number | undefined => {
 export const roundTripsTo = (region: string, others: readonly string[]): readonly (number | undefined)[] =>
   others.map((other) => knownRoundTrip(region, other));
 
-/** Replaces a region with another. The round-trip times of the former do not apply to it. */
+/** Renames a region. The round-trip times that the user entered stay, and those that came with the old name follow the new one. */
 export const withRegionRenamed = (situation: Situation, index: number, name: string): Situation => {
   const places = situation.places.map((region, i) => (i === index ? { ...region, name } : region));
-  const nameAt = (i: number): string => places[i]?.name ?? '';
+  const presetOf = (regions: Situation['places'], one: number, other: number): number | undefined =>
+    knownRoundTrip(regions[one]?.name ?? '', regions[other]?.name ?? '');
   const roundTrips = situation.roundTrips.map((row, one) =>
-    row.map((ms, other) => (one === index || other === index ? knownRoundTrip(nameAt(one), nameAt(other)) : ms)),
+    row.map((ms, other) => {
+      const isEntered = ms !== undefined && ms !== presetOf(situation.places, one, other);
+      return isEntered || (one !== index && other !== index) ? ms : presetOf(places, one, other);
+    }),
   );
   return { ...situation, places, roundTrips };
 };

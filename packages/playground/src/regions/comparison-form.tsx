@@ -1,7 +1,17 @@
 import { useState } from 'preact/hooks';
+import { ActionSelect } from './action-select.js';
 import { CheckedField } from './checked-field.js';
 import { KNOWN_REGIONS, PRESETS, roundTripsTo, withRegionRenamed } from './cloud-regions.js';
-import { LIMITS, MAX_REGIONS, MIN_REGIONS, type Region, type Situation } from './comparison-input.js';
+import {
+  isSameName,
+  LIMITS,
+  MAX_REGIONS,
+  MIN_REGIONS,
+  nameProblemOf,
+  placeholderNameOf,
+  type Region,
+  type Situation,
+} from './comparison-input.js';
 
 interface Props {
   readonly situation: Situation;
@@ -28,13 +38,6 @@ const NumberField = ({ label, value, max, set }: Range) => (
     set={(text) => set(Number(text))}
   />
 );
-
-const MAX_NAME_CHARACTERS = 30;
-
-const checkName = (name: string): string | undefined =>
-  name !== '' && name.length <= MAX_NAME_CHARACTERS ? undefined : `Enter a name of 1 to ${MAX_NAME_CHARACTERS} characters.`;
-
-const ANOTHER = 'another region';
 
 const without = <T,>(list: readonly T[], index: number): readonly T[] => list.filter((_, i) => i !== index);
 
@@ -63,30 +66,21 @@ export const SituationForm = ({ situation, change }: Props) => {
   return (
     <form class="situation" onSubmit={(event) => event.preventDefault()}>
       <p class="choices">
-        <label>
-          example{' '}
-          <select
-            value=""
-            onChange={({ currentTarget }) => {
-              const preset = PRESETS[Number(currentTarget.value)];
-              if (preset !== undefined) change(preset[1]);
-            }}
-          >
-            <option value="">choose one, or enter your own</option>
-            {PRESETS.map(([title], i) => (
-              <option key={title} value={i}>
-                {title}
-              </option>
-            ))}
-          </select>
-        </label>
+        <ActionSelect
+          label="example"
+          prompt="use an example…"
+          action="use"
+          options={PRESETS.map(([title]) => title)}
+          choose={(chosen) => change(PRESETS.find(([title]) => title === chosen)?.[1] ?? situation)}
+        />
         {places.length < MAX_REGIONS && (
-          <select aria-label="add a region" value="" onChange={({ currentTarget }) => add(currentTarget.value)}>
-            <option value="">add a region…</option>
-            {[...KNOWN_REGIONS.filter((name) => !names.includes(name)), ANOTHER].map((name) => (
-              <option key={name}>{name}</option>
-            ))}
-          </select>
+          <ActionSelect
+            label="add a region"
+            prompt="add a region…"
+            action="add"
+            options={[...KNOWN_REGIONS.filter((known) => !names.some((name) => isSameName(name, known))), placeholderNameOf(places)]}
+            choose={add}
+          />
         )}
       </p>
       <p>Regions and their writes per second, up to {LIMITS.writes} each:</p>
@@ -96,7 +90,7 @@ export const SituationForm = ({ situation, change }: Props) => {
             <CheckedField
               label={`name of region ${i + 1}`}
               value={name}
-              check={checkName}
+              check={(text) => nameProblemOf(places, i, text)}
               set={(text) => change(withRegionRenamed(situation, i, text))}
             />
             <NumberField

@@ -29,6 +29,25 @@ export const [MIN_REGIONS, MAX_REGIONS] = [2, 7];
 /** Max input values: writes per second in a region, round-trip time in ms, and percentage of writes to the shared key. */
 export const LIMITS = { writes: 50, ms: 1000, shared: 100 } as const;
 
+const MAX_NAME_CHARACTERS = 30;
+
+/** Compares the names of two regions, ignoring case and accents. */
+export const isSameName = (one: string, other: string): boolean => one.localeCompare(other, 'en', { sensitivity: 'base' }) === 0;
+
+/** Returns what the user must enter instead of `name` for the region at `index`, or undefined if the name is valid. */
+export const nameProblemOf = (places: readonly Region[], index: number, name: string): string | undefined => {
+  if (name === '' || name.length > MAX_NAME_CHARACTERS) return `Enter a name of 1 to ${MAX_NAME_CHARACTERS} characters.`;
+  return places.some((other, i) => i !== index && isSameName(other.name, name)) ? 'Enter a name that no other region has.' : undefined;
+};
+
+/** Returns a name that none of the regions has, for a region that the user has yet to name. */
+export const placeholderNameOf = (places: readonly Region[]): string => {
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? 'another region' : `another region ${number}`;
+    if (!places.some((region) => isSameName(region.name, name))) return name;
+  }
+};
+
 /** Returns the round-trip time in ms between two regions. */
 export const roundTrip = ({ roundTrips }: Situation, one: number, other: number): number =>
   one === other ? 0 : (roundTrips[Math.max(one, other)]?.[Math.min(one, other)] ?? 0);

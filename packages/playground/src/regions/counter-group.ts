@@ -3,6 +3,7 @@ import { election } from '@synod/core/multi-paxos';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
+import { optionsOf } from './protocol-options.js';
 
 /** A replicated map of counters. Each command increments the counter of one key. */
 export type Counters = Group<ReplicatedClient<string, number, string, number>>;
@@ -13,14 +14,18 @@ interface Led {
 }
 
 /** The protocol and options with which the counters are replicated. */
-export type Choice =
+export type Choice = {
+  /** The longest round trip between two nodes, which the timeouts must suit. Default: 0. */
+  readonly roundTripMs?: number;
+} & (
   | ({
       readonly protocol: 'multiPaxos';
       /** The quorum sizes. Default: majorities. */
       readonly quorums?: { readonly phase1: number; readonly phase2: number };
     } & Led)
   | ({ readonly protocol: 'fastPaxos' } & Led)
-  | { readonly protocol: 'epaxos' | 'speculativePaxos' };
+  | { readonly protocol: 'epaxos' | 'speculativePaxos' }
+);
 
 const counters = () =>
   state({
@@ -29,22 +34,20 @@ const counters = () =>
     read: (all, key: string) => all[key] ?? 0,
   });
 
-/** Not all protocols can confirm writes, so none does, to keep them comparable. */
-const UNCONFIRMED = { confirm: false };
-
 const electionParts = ({ leaders }: Led) => (leaders === undefined ? [] : [election(() => leaders)]);
 
 export const groupOf = (choice: Choice): Counters => {
+  const options = optionsOf(choice);
   switch (choice.protocol) {
     case 'multiPaxos': {
       const parts = choice.quorums === undefined ? [] : [quorums(counts(choice.quorums))];
-      return group('counters', multiPaxos(UNCONFIRMED), counters(), ...electionParts(choice), ...parts);
+      return group('counters', multiPaxos(options), counters(), ...electionParts(choice), ...parts);
     }
     case 'fastPaxos':
-      return group('counters', fastPaxos(UNCONFIRMED), counters(), ...electionParts(choice));
+      return group('counters', fastPaxos(options), counters(), ...electionParts(choice));
     case 'epaxos':
-      return group('counters', epaxos(counters(), { command: (key) => key, query: (key) => key }, UNCONFIRMED));
+      return group('counters', epaxos(counters(), { command: (key) => key, query: (key) => key }, options));
     case 'speculativePaxos':
-      return group('counters', speculativePaxos(counters(), UNCONFIRMED));
+      return group('counters', speculativePaxos(counters(), options));
   }
 };

@@ -1,4 +1,5 @@
 import type { Choice } from './counter-group.js';
+import { optionsOf } from './protocol-options.js';
 
 const PACKAGES = {
   multiPaxos: 'synod',
@@ -8,6 +9,12 @@ const PACKAGES = {
 } as const;
 
 const list = (names: readonly string[]): string => `[${names.map((name) => `'${name}'`).join(', ')}]`;
+const literal = (value: unknown): string =>
+  typeof value === 'object' && value !== null
+    ? `{ ${Object.entries(value)
+        .map(([name, each]) => `${name}: ${literal(each)}`)
+        .join(', ')} }`
+    : String(value);
 const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}`).join('\n');
 
 /**
@@ -16,23 +23,24 @@ const indented = (lines: readonly string[]): string => lines.map((line) => `  ${
  */
 const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly imported: Readonly<Record<string, string>> } => {
   const imported = { [choice.protocol]: PACKAGES[choice.protocol] };
+  const options = literal(optionsOf(choice));
   switch (choice.protocol) {
     case 'epaxos':
       return {
         lines: [
           '// These functions return the key that a command or query accesses.',
-          'epaxos(counter, { command: (key) => key, query: (key) => key }, { confirm: false }),',
+          `epaxos(counter, { command: (key) => key, query: (key) => key }, ${options}),`,
         ],
         imported,
       };
     case 'speculativePaxos':
-      return { lines: ['speculativePaxos(counter, { confirm: false }),'], imported };
+      return { lines: [`speculativePaxos(counter, ${options}),`], imported };
   }
   const { leaders } = choice;
   const quorums = 'quorums' in choice ? choice.quorums : undefined;
   return {
     lines: [
-      `${choice.protocol}({ confirm: false }),`,
+      `${choice.protocol}(${options}),`,
       'counter,',
       ...(leaders ? ['// Elections prefer these nodes as the leader, in this order.', `election(() => ${list(leaders)}),`] : []),
       ...(quorums ? [`quorums(counts({ phase1: ${quorums.phase1}, phase2: ${quorums.phase2} })),`] : []),

@@ -46,7 +46,7 @@ export const contendersIn = (situation: Situation): readonly Contender[] => {
   const byMajority = ranked((nodeCount >> 1) + 1);
   const byTwo = ranked(2);
   const [best, nearest] = [byMajority[0] as number, byTwo[0] as number];
-  return [
+  const contenders: readonly Contender[] = [
     ...byMajority.map((region) => ({
       title: `Multi-Paxos (leader in ${nameOf(region)})`,
       choice: { protocol: 'multiPaxos', leaders: leaderOrder(region, byMajority) } as const,
@@ -69,4 +69,5 @@ export const contendersIn = (situation: Situation): readonly Contender[] => {
     { title: 'Egalitarian Paxos', choice: { protocol: 'epaxos' } },
     ...(isNear(situation) ? [{ title: 'Speculative Paxos', choice: { protocol: 'speculativePaxos' } as const }] : []),
   ];
+  return contenders.map(({ title, choice }) => ({ title, choice: { ...choice, roundTripMs: longestRoundTrip(situation) } }));
 };

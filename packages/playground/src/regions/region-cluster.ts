@@ -56,6 +56,8 @@ const WRITES_PER_CLIENT = 40;
 const WRITE_TIMEOUT_MS = 15_000;
 /** Warm-up time in ms before anything is measured. By then leadership is stable. */
 const WARM_UP_MS = 4000;
+/** Min warm-up time in round trips, since elections take longer between distant nodes. */
+const WARM_UP_ROUND_TRIPS = 30;
 /**
  * Timing of an outage measurement, in ms: how long clients write before the node crashes, how long they write after it, and the min pause
  * between two writes or attempts.
@@ -86,7 +88,7 @@ export class RegionCluster {
       for (const to of nodes)
         if (from !== to) this.#world.network.degradeLinks([[from, to]], (link) => ({ ...link, delay: way(from, to) }));
     this.#world.boot();
-    this.#world.runFor(WARM_UP_MS);
+    this.#world.runFor(Math.max(WARM_UP_MS, WARM_UP_ROUND_TRIPS * (choice.roundTripMs ?? 0)));
     // Make one unmeasured write at each node, because a node's first write also opens a client session and so is slower.
     this.runClients(nodes, (node) => node, 1);
   }

@@ -28,11 +28,11 @@ const describeOutage = ({ longest }: OutageResult, { places }: Situation): strin
 /** Shows the protocol comparison's results as they arrive, and an example program for the protocol that the user selects. */
 export const Results = ({ situation, contenders, findings }: Props) => {
   const { places } = situation;
-  const [chosen, choose] = useState<number>();
+  const [chosen, choose] = useState<string>();
   const results = ranked(findings, situation);
   const losses = findings.filter((finding) => 'lost' in finding);
   const [fastest] = results;
-  const selected = contenders[chosen ?? fastest?.contender ?? 0];
+  const selected = contenders.find(({ title }) => title === chosen) ?? contenders[fastest?.contender ?? 0];
   if (fastest === undefined || selected === undefined) return null;
   return (
     <>
@@ -100,13 +100,9 @@ export const Results = ({ situation, contenders, findings }: Props) => {
       )}
       <h2>Example program</h2>
       <p>
-        <select
-          aria-label="protocol of the program"
-          value={contenders.indexOf(selected)}
-          onChange={({ currentTarget }) => choose(Number(currentTarget.value))}
-        >
-          {contenders.map(({ title }, i) => (
-            <option key={title} value={i}>
+        <select aria-label="protocol of the program" value={selected.title} onChange={({ currentTarget }) => choose(currentTarget.value)}>
+          {contenders.map(({ title }) => (
+            <option key={title} value={title}>
               {title}
             </option>
           ))}

@@ -1,4 +1,4 @@
-import { LIMITS, MAX_REGIONS, MIN_REGIONS, type Situation } from './comparison-input.js';
+import { LIMITS, MAX_REGIONS, MIN_REGIONS, nameProblemOf, type Situation } from './comparison-input.js';
 
 /**
  * Encodes the inputs of a latency comparison as a URL fragment, such as `Dublin:5,Paris:5;20;10`: the regions with their write rates, the
@@ -20,6 +20,7 @@ export const situationIn = (link: string): Situation | undefined => {
     });
     const count = places.length;
     if (count < MIN_REGIONS || count > MAX_REGIONS || roundTrips.length !== (count * (count - 1)) / 2) return undefined;
+    if (places.some(({ name }, i) => nameProblemOf(places, i, name) !== undefined)) return undefined;
     if (!isWithin(LIMITS.writes, ...places.map(({ writes }) => writes))) return undefined;
     if (!isWithin(LIMITS.ms, ...roundTrips.filter((ms) => ms !== undefined)) || !isWithin(LIMITS.shared, Number(shared))) return undefined;
     return {
