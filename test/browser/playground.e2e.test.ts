@@ -95,6 +95,8 @@ test('a link can be selected by keyboard and cut in one direction', async () => 
   await page.getByRole('button', { name: 'link between a and b; from a to b ✂ cut', exact: true }).waitFor();
   await page.getByRole('group', { name: 'both directions' }).getByLabel('cut').check();
   await page.getByRole('button', { name: 'from b to a ✂ cut' }).waitFor();
+  const other = await open(page.url());
+  await other.page.getByRole('button', { name: 'from b to a ✂ cut' }).waitFor();
   await page.getByRole('group', { name: 'both directions' }).getByLabel('cut').uncheck();
   await page.getByRole('button', { name: 'link between a and b', exact: true }).waitFor();
   expect(problems).toEqual([]);
@@ -327,6 +329,11 @@ test('the user breaks Paxos in two steps if one acceptor is a quorum', async () 
   }
   await page.getByText('tea by a in step 1 (a client proposes tea at a), and coffee by c in step 2').waitFor();
   await page.reload();
+  await page.getByText('Two values are chosen:').waitFor();
+  // The history keeps the attempt.
+  await page.getByRole('button', { name: 'start over' }).click();
+  await page.getByText('Try to get two values chosen').waitFor();
+  await page.goBack();
   await page.getByText('Two values are chosen:').waitFor();
   expect(problems).toEqual([]);
 });

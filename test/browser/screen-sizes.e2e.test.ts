@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { playground } from './page.js';
-import { expectToFit, SIZES } from './sizes.js';
+import { CRAMPED_SIZES, expectToFit, expectUsablePanel, overflowingLines, resize, SIZES } from './sizes.js';
 
 const open = playground();
 
@@ -109,4 +109,25 @@ describe.each(SIZES)('on %s', (_, viewport) => {
     await expectToFit(page);
     expect(problems).toEqual([]);
   });
+});
+
+test('on cramped screens, the panels can be used, and long values stay within their cards', async () => {
+  const { page, problems } = await open('#break-quorum');
+  for (const [id, text] of [
+    ['a', 'cappuccino'],
+    ['c', 'W'.repeat(20)],
+  ] as const) {
+    await node(page, id).click();
+    await page.getByLabel('value to propose').fill(text);
+    await page.getByLabel('value to propose').press('Enter');
+  }
+  await page.getByText('Two values are chosen:').waitFor();
+  for (const viewport of CRAMPED_SIZES) {
+    await resize(page, viewport);
+    expect(await overflowingLines(page)).toEqual([]);
+    await expectUsablePanel(page, node(page, 'b').first());
+    await expectUsablePanel(page, page.getByRole('button', { name: 'link between a and c' }).first());
+    await expectToFit(page);
+  }
+  expect(problems).toEqual([]);
 });

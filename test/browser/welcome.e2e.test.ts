@@ -47,12 +47,17 @@ test('the start page plays at once; its nodes wait without a majority, and disag
   expect(problems).toEqual([]);
 });
 
-test('a node stays in the diagram, and keeps the focus, while the simulation is recomputed with its crash', async () => {
+test('a node stays in the diagram, and keeps the focus, while the simulation is recomputed with its crash, which the history keeps', async () => {
   const { page, problems } = await open('');
   await node(page, 'a').press('Enter');
   await page.getByRole('button', { name: 'node a: down' }).waitFor();
   await page.keyboard.press('Enter');
   await page.getByRole('button', { name: /^node a:(?! down)/ }).waitFor();
+  await node(page, 'b').click();
+  await page.getByRole('link', { name: 'learn how it works' }).click();
+  await page.getByText('1/5').waitFor();
+  await page.goBack();
+  await page.getByRole('button', { name: 'node b: down' }).waitFor();
   expect(problems).toEqual([]);
 });
 

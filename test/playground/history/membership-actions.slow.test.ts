@@ -78,7 +78,7 @@ test('a leader that is removed transfers leadership, and disappears once it is n
   run.until('it is gone', ({ nodes }) => nodes.every(({ node }) => node !== former));
   expect(others).toContain(run.leader());
   run.act({ do: 'propose', node: others[0] as string, text: 'tea' });
-  run.until('tea is chosen', () => run.recording.lines.some(({ text }) => text.includes(`client at ${others[0]}: tea is number`)));
+  run.until('tea is chosen', () => run.recording.lines.some(({ text }) => text.includes(`client at ${others[0]}: tea is executed`)));
 });
 
 test('a node that lost its disk has no vote until it is replaced', () => {

@@ -17,6 +17,7 @@ import {
   paxosKindOf,
   SIMPLIFICATIONS,
   simplify,
+  slotValuesIn,
 } from '../../../packages/playground/src/history/text-patterns.js';
 import { TraceReader } from '../../../packages/playground/src/history/trace-reader.js';
 import { namedIn, slotsNamed } from '../../../packages/playground/src/saved/relevant-lines.js';
@@ -86,6 +87,12 @@ for (const [protocol, kind, fields, label, paxosKind] of MESSAGES)
     const description = describeMessage(protocol, kind, fields);
     expect([labelOf(description), paxosKindOf(description)]).toEqual([label, paxosKind]);
   });
+
+test("the values of a message's slots are found in its description", () => {
+  const accept = describeMessage('multi-paxos', 'accept', { ballot, first: 3, entries: [noop], commit: 2 });
+  const propose = describeMessage('fast-paxos', 'fastPropose', { ballot, first: 3, entries: [noop] });
+  expect([accept, propose].map(slotValuesIn)).toEqual(['no-op', 'no-op']);
+});
 
 test('every pattern that simplifies a transcript matches a phrase that transcripts still use', () => {
   const texts = [

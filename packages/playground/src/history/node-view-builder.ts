@@ -33,6 +33,8 @@ export interface NodeView {
   /** The node's promise: it will not vote at a lower ballot. */
   readonly promised: (Pick<Vote, 'ballot' | 'step'> & { readonly durable: boolean }) | undefined;
   readonly cells: readonly CellView[];
+  /** The node has restored the effects of all slots below this one from a snapshot, instead of executing them. */
+  readonly restoredBelow?: number | undefined;
   /**
    * The node's place in the cluster: a `member`, joining (`joins`), leaving (`leaves`), absent (`gone`), or a non-member that only sends
    * requests (`asks`).
@@ -95,7 +97,7 @@ export class NodeViewBuilder {
       case 'failure':
         this.#pending = [];
         this.#position = 0;
-        return this.#set({ ...this.#durableState, state: 'down', leading: 'follows', ballot: '' });
+        return this.#set({ ...this.#durableState, state: 'down', leading: 'follows', ballot: '', restoredBelow: undefined });
       case 'wipe':
         this.#durableState = { promised: undefined, cells: [] };
         return this.#set({ ...this.#durableState, isWiped: true });
@@ -131,6 +133,11 @@ export class NodeViewBuilder {
         const effect = (repeated || late || refused) && { note: 'no effect' };
         return this.#updateCells(this.cellsIn(event), (cell, text) => ({ ...cell, chosen: text, isExecuted: true, ...effect }));
       }
+      case 'snapshotted':
+        // Only the snapshot that a node restores at its start has a state.
+        return 'state' in event ? this.#restore(event) : undefined;
+      case 'install':
+        return this.#restore(event);
       case 'membership':
         return this.#setStanding((event as { readonly standing?: MembershipStatus }).standing as MembershipStatus);
       case 'persist':
@@ -142,6 +149,11 @@ export class NodeViewBuilder {
       case 'durable':
         return this.#onDurable(Number((event as { readonly below?: number }).below));
     }
+  }
+
+  /** Egalitarian Paxos has no slots, so its event has no `next`. */
+  #restore({ next }: TracedEvent & { readonly next?: unknown }): void {
+    if (typeof next === 'number' && next > 0) this.#set({ restoredBelow: next });
   }
 
   #setStanding(standing: MembershipStatus): void {

@@ -52,6 +52,9 @@ export const labelOf = (description: string): string =>
     .replace(/,? (?:from |for |in )?slots? \d+(?:-\d+)?(?: =)?/, '')
     .replace(/ \([^)]*\)/, '');
 
+/** Returns the values that a message's description lists for its slots, such as `tea` for `accept 1.a slot 3 = tea (commit 3)`. */
+export const slotValuesIn = (description: string): string | undefined => / slots? [\d-]+ = (.+?)(?: \([^)]*\))?$/.exec(description)?.[1];
+
 const MESSAGE_KINDS: readonly (readonly [pattern: RegExp, kind: string])[] = [
   [/^(?:prepare|enrol me|record my data directory|probe:|pre-vote:|what have you promised|promise view)/, 'prepare'],
   [/^(?:promised?|probed|pre-vote response|enrolled|data directory recorded)\b/, 'promise'],

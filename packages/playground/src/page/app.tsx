@@ -1,18 +1,18 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { HeldMessageView } from '../history/held-messages.js';
 import type { Scenario, UntimedAct } from '../history/scenario.js';
 import { LESSONS, type Lesson, momentsOf } from '../lessons/index.js';
-import { CHALLENGE_START_MS, challengeOf, linkToChallenge } from '../rule-challenges/challenge-scenario.js';
+import { CHALLENGE_START_MS, challengeOf } from '../rule-challenges/challenge-scenario.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
 import { ControlRun } from './all-rules-comparison.js';
-import { linkTo } from './bookmark.js';
 import { ChallengeCaption } from './challenge-caption.js';
 import { Picture } from './diagram.js';
 import { type AbandonedLesson, FreeCaption } from './free-play-caption.js';
 import { Header } from './header.js';
 import { Waiting } from './held-message-list.js';
-import { initialStateOf, linkToLesson, restoredStateOf, type SavedRun } from './initial-state.js';
+import { HistoryEntry } from './history-entry.js';
+import { fragmentOf, initialStateOf, restoredStateOf, type SavedRun } from './initial-state.js';
 import { Signs } from './legend.js';
 import { Caption } from './lesson-caption.js';
 import { LinkActions } from './link-actions.js';
@@ -66,6 +66,12 @@ export const App = ({ opener }: Props) => {
   const { player, changed } = usePlayer(initial.place);
   const { scene, time, recording } = player;
   useSavedForReload<SavedRun>('run', () => ({ place: { scene: player.scene, time: player.time }, lesson: lesson?.id }));
+  const [entry] = useState(() => new HistoryEntry(fragmentOf(initial.place, initial.lesson)));
+  // The address reproduces each moment at which playback rests.
+  useLayoutEffect(() => {
+    if (!player.isPlaying) entry.update(fragmentOf(player, lesson));
+    return () => entry.cancelUpdate();
+  }, [player.isPlaying, scene, time, lesson]);
   /** True if playback stops at each caption, for the user to read it and continue. */
   const stopsToRead = lesson !== undefined || scene.byHand === true;
   const toggle = (): void => {
@@ -78,7 +84,7 @@ export const App = ({ opener }: Props) => {
   }, [scene.byHand, scene.without]);
   useEffect(() => {
     // Start playback automatically if the page was opened from a shared link that replays how a user broke Paxos.
-    player.isPlaying = isShared() && scene.byHand === true;
+    player.isPlaying = isShared() && scene.byHand === true && time === CHALLENGE_START_MS;
   }, [player]);
   // Clear the notice in the caption, such as "Link copied", once playback moves away from the time at which it appeared.
   useEffect(() => setNotice((said) => (said?.at === time ? said : undefined)), [time]);
@@ -87,6 +93,7 @@ export const App = ({ opener }: Props) => {
   }, [lesson, scene.byHand]);
 
   const restart = (next: Scenario, at: number, nextLesson?: Lesson): void => {
+    entry.push(fragmentOf(player, lesson), fragmentOf({ scene: next, time: at }, nextLesson));
     player.isPlaying = false;
     player.start(next, at);
     setLesson(nextLesson);
@@ -94,10 +101,6 @@ export const App = ({ opener }: Props) => {
     setGuess(undefined);
     setNotice(undefined);
     select(undefined);
-    const lessonLink = nextLesson && (at === nextLesson.from ? nextLesson.id : linkToLesson(nextLesson, at));
-    const link = lessonLink ?? (next.byHand ? linkToChallenge(next.without) : linkTo(player));
-    // Add a browser history entry for each new simulation run.
-    if (location.hash !== `#${link}`) history.pushState(null, '', `#${link}`);
     changed();
   };
   const learn = (next: Lesson): void => restart(next.scene, next.from, next);
@@ -106,8 +109,7 @@ export const App = ({ opener }: Props) => {
     if (lesson !== undefined) {
       setLeft({ lesson, time: player.time });
       // Make the back button return to this moment of the lesson.
-      history.replaceState(null, '', `#${linkToLesson(lesson, player.time)}`);
-      history.pushState(null, '', `#${linkTo(player)}`);
+      entry.push(fragmentOf(player, lesson), fragmentOf(player, undefined));
     }
     setLesson(undefined);
     setGuess(undefined);
@@ -116,7 +118,7 @@ export const App = ({ opener }: Props) => {
   const act = (...acts: readonly UntimedAct[]): void => {
     leave();
     player.addActions(...acts);
-    if (!scene.byHand) history.replaceState(null, '', `#${linkTo(player)}`);
+    entry.replace(fragmentOf(player, undefined));
     // Close the popover of the selected node, which would cover the effects of the user's action. Actions on a link leave it open.
     if (!acts.some((act) => 'from' in act)) select(undefined);
     // Resume playback, so that the user sees the consequences of the action just taken.
@@ -138,7 +140,7 @@ export const App = ({ opener }: Props) => {
   const copyLink = async (): Promise<void> => {
     player.isPlaying = false;
     const description = lesson === undefined ? 'replays this whole simulation' : 'opens this step of the lesson';
-    history.replaceState(null, '', `#${lesson === undefined ? linkTo(player) : linkToLesson(lesson, player.time)}`);
+    entry.replace(fragmentOf(player, lesson));
     changed();
     if (!(await copy(location.href, description)))
       setNotice({ text: `Copy the link from the address bar. It ${description}.`, at: player.time });

@@ -5,9 +5,9 @@ export interface Bookmark {
   readonly time: number;
 }
 
-/** Encodes a scenario and a time as a URL fragment (the part after `#`). */
+/** Encodes a scenario and a time as a URL fragment (the part after `#`). A rounded time could precede the last action. */
 export const linkTo = ({ scene, time }: Bookmark): string => {
-  const bytes = new TextEncoder().encode(JSON.stringify({ ...scene, time: Math.round(time * 1000) / 1000 }));
+  const bytes = new TextEncoder().encode(JSON.stringify({ ...scene, time }));
   return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 };
 

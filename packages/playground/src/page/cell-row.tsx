@@ -8,6 +8,8 @@ export const ROW = 21;
 const MAX_VALUE_CHARACTERS = 12;
 /** Width of a row in characters, shared by the cell's name, its value and its annotation. */
 const ROW_CHARACTERS = 20;
+/** An annotation may always be as long as `1.e fast`, even if the row must then be scaled down. */
+const MIN_ANNOTATION_CHARACTERS = 8;
 
 interface Props {
   readonly cell: CellView;
@@ -76,7 +78,10 @@ export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props
         {signOf(cell)} {name}
         {text}
         {replaced !== '' && fits && <tspan class="ballot replaced"> {replaced}</tspan>}
-        <tspan class="ballot"> {truncate(annotationOf(cell), ROW_CHARACTERS - name.length - text.length)}</tspan>
+        <tspan class="ballot">
+          {' '}
+          {truncate(annotationOf(cell), Math.max(MIN_ANNOTATION_CHARACTERS, ROW_CHARACTERS - name.length - text.length))}
+        </tspan>
         {isClash && ' ≠'}
       </text>
       {dissent !== undefined && isLarge && (
@@ -86,7 +91,7 @@ export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props
       )}
       {isReplaced && isLarge && (
         <text class="ballot replaced" x={34} y={y + 35}>
-          {former.text} {ballotLabel(former)}
+          {truncate(former.text, MAX_VALUE_CHARACTERS)} {ballotLabel(former)}
         </text>
       )}
     </g>

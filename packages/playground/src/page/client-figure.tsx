@@ -4,7 +4,7 @@ import { truncate } from './truncate.js';
 import { painted, type ValueColors } from './value-colors.js';
 
 const HEIGHT = 24;
-const MAX_BUBBLE_CHARACTERS = 20;
+const MAX_BUBBLE_CHARACTERS = 24;
 
 /** A client figure at the bottom of a card, with a speech bubble for its request or the reply that it got. */
 export const ClientFigure = ({

@@ -107,7 +107,6 @@ export const Picture = (props: Props) => {
   );
   const flights = moment.flights.filter(({ isRoutine }) => showsRoutine || !isRoutine);
   const marks = marksAt({ flights, waiting: moment.waiting, time, isStill: isReducedMotion, place: positionOf });
-  const ends = selected?.split(',').map((node) => positions.get(node)) ?? [];
   return (
     <div class="picture" style={{ '--ratio': size.width / size.height }}>
       <svg viewBox={`0 0 ${size.width} ${size.height}`} role="img" aria-label="The nodes, their state and the messages in flight">
@@ -120,8 +119,8 @@ export const Picture = (props: Props) => {
         <Messages marks={marks} nodes={[...positions.values()]} size={size} words={linkLabels} values={values} deliver={props.deliver} />
         {cards}
       </svg>
-      {ends.every((end) => end !== undefined) && ends.length > 0 && (
-        <Popover key={selected} ends={ends as Point[]} size={size} isNarrow={isNarrow} close={() => selected && select(selected)}>
+      {selected?.split(',').every((node) => positions.has(node)) && (
+        <Popover key={selected} close={() => select(selected)}>
           {props.children}
         </Popover>
       )}

@@ -1,6 +1,6 @@
 import { LESSONS, type Lesson } from '../lessons/index.js';
-import { CHALLENGE_START_MS, challengeIn } from '../rule-challenges/challenge-scenario.js';
-import { type Bookmark, bookmarkOf } from './bookmark.js';
+import { CHALLENGE_START_MS, challengeIn, linkToChallenge } from '../rule-challenges/challenge-scenario.js';
+import { type Bookmark, bookmarkOf, linkTo } from './bookmark.js';
 
 /** What the playground shows when it opens, as selected by its URL: a scenario at a given time, and possibly a lesson. */
 export interface InitialState {
@@ -22,8 +22,12 @@ export const restoredStateOf = ({ place, lesson: id }: SavedRun): InitialState =
   return { place: { ...place, scene: lesson?.scene ?? place.scene }, lesson, problem: undefined };
 };
 
-/** Returns the URL fragment (the part after `#`) for a moment of a lesson. */
-export const linkToLesson = ({ id }: Lesson, time: number): string => `${id}@${Number(time.toFixed(3))}`;
+/** Returns the shortest URL fragment (the part after `#`) for which `initialStateOf` returns this moment. */
+export const fragmentOf = ({ scene, time }: Bookmark, lesson: Lesson | undefined): string => {
+  if (lesson !== undefined) return time === lesson.from ? lesson.id : `${lesson.id}@${time}`;
+  const isNewChallenge = scene.byHand && scene.acts.length === 0 && time === CHALLENGE_START_MS;
+  return isNewChallenge ? linkToChallenge(scene.without) : linkTo({ scene, time });
+};
 
 /** Returns the initial state for a URL fragment. Falls back to the first lesson. */
 export const initialStateOf = (link: string): InitialState => {

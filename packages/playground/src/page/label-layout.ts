@@ -4,6 +4,8 @@ export interface LabeledItem {
   readonly id: string;
   readonly at: Point;
   readonly text: string;
+  /** What remains of the text if space is short. Default: its first words. */
+  readonly brief?: string | undefined;
 }
 
 /** The position of a label, relative to the center of its item. */
@@ -97,9 +99,11 @@ export const labelsFor = (
   words: readonly LabeledItem[] = [],
 ): readonly Label[] => {
   const isFirst = ({ text }: LabeledItem, i: number): boolean => all.findIndex((other) => other.text === text) === i;
+  const briefly = (one: LabeledItem): LabeledItem => ({ ...one, text: one.brief ?? abbreviate(one.text) });
   const variants = [
     all,
-    [...all.filter(isFirst), ...all.filter((one, i) => !isFirst(one, i)).map((one) => ({ ...one, text: abbreviate(one.text) }))],
+    [...all.filter(isFirst), ...all.filter((one, i) => !isFirst(one, i)).map(briefly)],
+    all.map(briefly),
     all.map((one) => ({ ...one, text: abbreviate(one.text) })),
   ];
   let best: readonly Label[] = [];

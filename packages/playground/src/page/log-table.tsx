@@ -2,7 +2,7 @@ import type { CellView } from '../history/cell-view.js';
 import type { NodeView } from '../history/node-view-builder.js';
 import { ballotLabel, dissentOf, signOf } from './cell-row.js';
 import type { IsChosen } from './chosen-value-tracker.js';
-import { visibleSlots } from './log-slots.js';
+import { isRestored, visibleSlots } from './log-slots.js';
 import { painted, type ValueColors } from './value-colors.js';
 
 interface Props {
@@ -30,19 +30,29 @@ export const LogTable = ({ nodes, isChosen, values }: Props) => {
           </tr>
         </thead>
         <tbody>
-          {nodes.map(({ node, state, leading, cells }) => (
+          {nodes.map(({ node, state, leading, ...log }) => (
             <tr key={node} class={state === 'down' ? 'log-down' : ''}>
               <th scope="row">
                 {node} <small>{state === 'down' ? 'down' : leading === 'leads' && 'leader'}</small>
               </th>
-              {slots.map((slot) => (
-                <Entry key={slot} cell={cells.findLast(({ at }) => at === slot)} isChosen={isChosen} values={values} />
-              ))}
+              {slots.map((slot) =>
+                isRestored(log, slot) ? (
+                  <td key={slot} class="log-restored" title="restored from a snapshot">
+                    ◆ <small>snapshot</small>
+                  </td>
+                ) : (
+                  <Entry key={slot} cell={log.cells.findLast(({ at }) => at === slot)} isChosen={isChosen} values={values} />
+                ),
+              )}
             </tr>
           ))}
         </tbody>
       </table>
-      <p>Filled entries are chosen, and dashed ones are only votes. Grey entries are Synod’s own housekeeping.</p>
+      <p>
+        Filled entries are chosen, and dashed ones are only votes. Grey entries are Synod’s own housekeeping.
+        {nodes.some((log) => slots.some((slot) => isRestored(log, slot))) &&
+          ' Slots marked “snapshot” were restored from a snapshot of the state.'}
+      </p>
     </section>
   );
 };

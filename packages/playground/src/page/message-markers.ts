@@ -1,6 +1,6 @@
 import type { HeldMessageView } from '../history/held-messages.js';
 import type { RecordedFlight } from '../history/recording.js';
-import { labelOf, paxosKindOf } from '../history/text-patterns.js';
+import { labelOf, paxosKindOf, slotValuesIn } from '../history/text-patterns.js';
 import { type Point, pointOnPath } from './geometry.js';
 import type { LabeledItem } from './label-layout.js';
 import { spread } from './spread-positions.js';
@@ -14,6 +14,19 @@ const MIN_NODE_GAP_FRACTION = 0.1;
 const MAX_LABEL_CHARACTERS = 32;
 
 const nameOf = (description: string): string => truncate(labelOf(description), MAX_LABEL_CHARACTERS);
+
+/** Max number of messages of one frame that its label names. */
+const MAX_LABELED_MESSAGES = 2;
+
+/** Names a frame's first message, and a further one if that carries another value. The brief form has only the values. */
+const frameLabelOf = (messages: readonly string[]): Pick<Mark, 'text' | 'brief'> => {
+  const values = messages.map(slotValuesIn);
+  const named = messages
+    .filter((_, i) => i === 0 || (values[i] !== undefined && values.indexOf(values[i]) === i))
+    .slice(0, MAX_LABELED_MESSAGES);
+  const brief = named.flatMap((message) => slotValuesIn(message) ?? []).join(', ');
+  return { text: named.map(nameOf).join(', '), brief: truncate(brief, MAX_LABEL_CHARACTERS) || undefined };
+};
 
 /** Returns the fraction of its path that a message has traveled, or had traveled when it was lost. */
 const progressOf = ({ leaves, arrives, lost }: RecordedFlight, time: number): number => {
@@ -92,13 +105,13 @@ const angleOf = (from: Point, to: Point): number => Math.round((Math.atan2(to.y 
 const ROUTINE = { text: '', form: 'tells' } as const;
 
 /** Caches the marker label and shape of each network frame in flight, so that they are not recomputed at every repaint. */
-const kinds = new WeakMap<RecordedFlight, Pick<Mark, 'text' | 'form'>>();
+const kinds = new WeakMap<RecordedFlight, Pick<Mark, 'text' | 'brief' | 'form'>>();
 
-const kindOf = (flight: RecordedFlight): Pick<Mark, 'text' | 'form'> => {
+const kindOf = (flight: RecordedFlight): Pick<Mark, 'text' | 'brief' | 'form'> => {
   const description = flight.messages[0] as string;
   const kind =
     kinds.get(flight) ??
-    (flight.isRoutine ? ROUTINE : { text: nameOf(description), form: formOf(flight.kind ?? paxosKindOf(description)) });
+    (flight.isRoutine ? ROUTINE : { ...frameLabelOf(flight.messages), form: formOf(flight.kind ?? paxosKindOf(description)) });
   kinds.set(flight, kind);
   return kind;
 };

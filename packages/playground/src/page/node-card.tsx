@@ -7,6 +7,7 @@ import type { IsChosen } from './chosen-value-tracker.js';
 import { ClientFigure } from './client-figure.js';
 import type { Client } from './client-requests.js';
 import type { Point } from './geometry.js';
+import { withSnapshotRow } from './log-slots.js';
 import type { ValueColors } from './value-colors.js';
 
 /** Number of rows (slots or keys) that fit on a node's card; the newest are shown. One fewer fits if a client is shown below them. */
@@ -36,7 +37,8 @@ interface Props {
 /** A node's card in the diagram: its state, its promise, its newest slots or keys, and its client. */
 export const NodeCard = (props: Props) => {
   const { view, roles, place, isChosen, values, client, clashes, isSelected, showsAll, isHighlighted, highlightedCells, choose } = props;
-  const { node, state, leading, promised, cells, standing, facts } = view;
+  const { node, state, leading, promised, standing, facts } = view;
+  const cells = withSnapshotRow(view);
   const { heading, detail, label } = cardTextsOf(view, roles);
   const shown = showsAll ? cells : cells.filter((cell) => !HOUSEKEEPING_ENTRIES.includes(cell.chosen ?? cell.vote?.text ?? ''));
   return (

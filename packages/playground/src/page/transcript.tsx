@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { DETAIL_LINES, simplify } from '../history/text-patterns.js';
 
 interface Props {
@@ -21,6 +21,16 @@ const CONTEXT_LINES = 60;
 /** Removes the time from a line, and simplifies its wording. */
 const simple = (line: string): string => simplify(line.replace(/^[\d.]+ +/, ''));
 
+/** Identifies each line by its text, so that it keeps the focus when lines are inserted before it. */
+const withKeys = (lines: Props['lines']) => {
+  const counts = new Map<string, number>();
+  return lines.map((line) => {
+    const count = counts.get(line.text) ?? 0;
+    counts.set(line.text, count + 1);
+    return { ...line, key: `${count} ${line.text}` };
+  });
+};
+
 /** The transcript: a list of a run's events, one line each. Clicking a line moves playback to the time of that event. */
 export const Transcript = ({
   lines: all,
@@ -35,7 +45,10 @@ export const Transcript = ({
     () => all.filter(({ at, text }) => at >= startsAt && (showsAll || !DETAIL_LINES.some((pattern) => pattern.test(text)))),
     [all, all.length, startsAt, showsAll],
   );
-  const present = lines.findLastIndex(({ at }) => at <= time);
+  // Several lines may have the same time, and the one that the user selected stays the current one.
+  const [selected, select] = useState<Props['lines'][number]>();
+  const selectedIndex = selected?.at === time ? lines.findIndex(({ at, text }) => at === time && text === selected.text) : -1;
+  const present = selectedIndex === -1 ? lines.findLastIndex(({ at }) => at <= time) : selectedIndex;
   const from = Math.max(0, present - CONTEXT_LINES);
   const currentLine = useRef<HTMLLIElement>(null);
   useEffect(() => {
@@ -47,13 +60,20 @@ export const Transcript = ({
   return useMemo(
     () => (
       <ol class="transcript" aria-label="event transcript">
-        {lines.slice(from, showsFuture ? present + CONTEXT_LINES : present + 1).map(({ at, text }, i) => (
+        {withKeys(lines.slice(from, showsFuture ? present + CONTEXT_LINES : present + 1)).map(({ at, text, key }, i) => (
           <li
-            key={from + i}
+            key={key}
             ref={from + i === present ? currentLine : null}
             class={from + i === present ? 'present' : from + i > present ? 'future' : ''}
           >
-            <button type="button" disabled={at < seekableFrom} onClick={() => seek(at)}>
+            <button
+              type="button"
+              disabled={at < seekableFrom}
+              onClick={() => {
+                select({ at, text });
+                seek(at);
+              }}
+            >
               {showsAll ? text : simple(text)}
             </button>
           </li>

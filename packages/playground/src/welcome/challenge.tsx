@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { UntimedAct } from '../history/scenario.js';
 import { LESSONS } from '../lessons/index.js';
 import type { Bookmark } from '../page/bookmark.js';
@@ -28,7 +28,7 @@ const describeProposals = (values: readonly string[]): string => {
   return `${values.length > 1 ? 'One' : 'A'} client proposes ${values.join(', another ')}`;
 };
 
-/** The state of the challenge that survives a reload. */
+/** The state of the challenge that survives a reload, and a visit to another page. */
 interface Progress {
   readonly round: number;
   readonly before: { readonly agreed: number; readonly disagreed: number };
@@ -43,11 +43,16 @@ const FIRST_ROUND: Progress = {
 
 /** The welcome page's challenge: three nodes decide one value after another, and the user tries to make them disagree. */
 export const Dare = () => {
-  const [initial] = useState(() => takeReloadState<Progress>('welcome') ?? FIRST_ROUND);
+  const [initial] = useState(() => takeReloadState<Progress>('welcome') ?? (history.state as Progress | null) ?? FIRST_ROUND);
   const [round, setRound] = useState(initial.round);
   const [before, setBefore] = useState(initial.before);
   const { player, changed } = usePlayer(initial.place);
-  useSavedForReload<Progress>('welcome', () => ({ round, before, place: { scene: player.scene, time: player.time } }));
+  const progress = (): Progress => ({ round, before, place: { scene: player.scene, time: player.time } });
+  useSavedForReload('welcome', progress);
+  // The back button returns to the last action or round.
+  useLayoutEffect(() => {
+    if (location.hash === '') history.replaceState(progress(), '');
+  }, [player.scene]);
   // The page is long, so the space bar scrolls it.
   usePlaying(player, undefined, changed);
   const { scene, time, recording } = player;

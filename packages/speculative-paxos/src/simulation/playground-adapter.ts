@@ -53,6 +53,7 @@ const among = (nodes: readonly string[]): Reading => {
       const event = traced as TracedEvent & SpeculativeEvent;
       const as = (step: string, more: object = {}): TracedEvent => ({ ...traced, ...more, event: step });
       if (event.event === 'choose') return [as('apply')];
+      if (event.event === 'install') return [as('install', { next: event.length })];
       if (event.event === 'promise' || event.event === 'stand')
         return [as(event.event, { ballot: { round: event.view, node: leaderOf(placement, event.view) } })];
       if (event.event !== 'execute' && event.event !== 'enter') return [traced];

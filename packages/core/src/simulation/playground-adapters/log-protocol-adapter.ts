@@ -14,18 +14,18 @@ export const textLog = () =>
 
 /**
  * Wraps a group that replicates a log of strings, so that playground users can propose to it. `format` builds the reply shown to the user
- * from the string and its position in the log.
+ * from the string and the state machine's result.
  */
 export const stagedLog = (
   log: Group<{ submit$(text: string): Observable<number> }>,
-  format = (text: string, position: number): string => `${text} is number ${position}`,
+  format: (text: string, result: number) => string = (text) => `${text} is executed`,
 ): Staged => ({
   group: log,
   propose: (node, text) =>
     node
       .of(log)
       .submit$(text)
-      .pipe(map((position) => format(text, position))),
+      .pipe(map((result) => format(text, result))),
 });
 
 export const logStage = (
