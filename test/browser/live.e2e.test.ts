@@ -7,7 +7,7 @@ import { threeNodes } from '../operator/nodes.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { built } from '../support/program.js';
 import { SLOW_POLL, startBrowser, visit } from './page.js';
-import { expectToFit, PHONE, resize, SIZES } from './sizes.js';
+import { CRAMPED_SIZES, expectToFit, expectUsablePanel, PHONE, resize, SIZES } from './sizes.js';
 
 let browser: Browser;
 beforeAll(async () => {
@@ -121,6 +121,8 @@ test('the page of a suspended node fails over to another node, and shows the tim
   for (const id of ['b', 'c']) suspend(id);
   await page.getByText(/No data since \d/).waitFor();
   expect(await page.title()).toMatch(/^✗ connection lost/);
+  await page.getByText('This browser cannot reach it.').first().waitFor();
+  expect(await page.getByRole('link', { name: /^Node / }).count()).toBe(0);
   // The list of past events may have these words too.
   expect((await page.locator('.verdict').allTextContents()).join()).not.toMatch(/The cluster is healthy|does not answer/);
   for (const id of ['a', 'b', 'c']) wake(id);
@@ -146,7 +148,7 @@ test('a rewind into a total outage shows that the page has no data from that tim
   expect(problems).toEqual([]);
 });
 
-test('the page counts pipelined commands, leaves the browser its keys, and reports an outage while it is hidden', async () => {
+test('the page counts the commands of pipelines and transactions, leaves the browser its keys, and reports an outage while it is hidden', async () => {
   const { at, kill, redisPort } = await startStore();
   const { page, problems } = await open(at('a'));
   await page.getByText('The cluster is healthy').waitFor();
@@ -154,7 +156,7 @@ test('the page counts pipelined commands, leaves the browser its keys, and repor
   const socket = connect(redisPort, '127.0.0.1').resume();
   let sent = 0;
   const writing = setInterval(() => {
-    socket.write('SET key value\r\n'.repeat(500));
+    socket.write(`${'SET key value\r\n'.repeat(497)}MULTI\r\n${'INCR count\r\n'.repeat(3)}EXEC\r\n`);
     sent += 500;
   }, 250);
   onTestFinished(() => {
@@ -179,6 +181,8 @@ test('the page counts pipelined commands, leaves the browser its keys, and repor
   });
   for (const id of ['b', 'c']) kill(id);
   await page.getByText('The cluster serves neither reads nor writes (no quorum), according to node a.').waitFor();
+  const advice = page.getByText('If their disks are permanently lost');
+  expect([await advice.count(), await advice.isVisible()]).toEqual([1, false]);
   kill('a');
   await expect.poll(() => page.title()).toMatch(/^✗ connection lost/);
   expect(await page.getByRole('link', { name: /^Node / }).count()).toBe(0);
@@ -221,9 +225,8 @@ test('on every screen, the user rewinds to a healthy state and returns to the pr
   for (const [, viewport] of SIZES) {
     await resize(page, viewport);
     await page.locator('.time input').press('Home');
-    await page.getByText('There were no findings then.').waitFor();
-    await page.getByText(`There is no status from ${other}.`).waitFor();
-    expect(await page.getByText('The cluster is healthy').count()).toBe(0);
+    await page.getByRole('region', { name: 'then' }).getByText('The cluster is healthy').waitFor();
+    await page.getByRole('region', { name: 'now' }).getByText(`There is no status from ${other}.`).waitFor();
     await page.getByRole('button', { name: 'to the end' }).click();
     await node(page, other, /✗ no response/).waitFor();
     await page.getByText('● live').waitFor();
@@ -233,6 +236,11 @@ test('on every screen, the user rewinds to a healthy state and returns to the pr
     await expectToFit(page);
     await page.getByRole('button', { name: 'close' }).click();
     await details.waitFor({ state: 'detached' });
+  }
+  for (const viewport of CRAMPED_SIZES) {
+    await resize(page, viewport);
+    await expectUsablePanel(page, node(page, served, /\w/));
+    await expectToFit(page);
   }
   // The first button disappears when it is pressed, and the second is disabled.
   for (const [name, container] of [

@@ -169,11 +169,14 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   // The port opens only once the node has recovered its data and joined its cluster.
   if (self.redis !== undefined) await assertProtected(self.redis, settings);
   if (whyFewer !== undefined && self.redis !== undefined) logEvent({ event: 'lets in fewer clients', reason: whyFewer });
-  // The node's own count is that of batches: the server submits a client's pipelined commands together.
+  // The node itself counts a client's pipelined commands as one, and only estimates the size of the data.
   let executedCommands = (): Readonly<Record<string, number>> => ({});
-  const port = new OperatorPort(self, process.env, operatorAddresses(config, self), 'Redis clients are not accepted yet', () =>
-    executedCommands(),
-  );
+  let dataBytes = (): number | undefined => undefined;
+  const port = new OperatorPort(self, process.env, operatorAddresses(config, self), 'Redis clients are not accepted yet', {
+    counted: 'Redis reads and writes, including each one in a transaction',
+    completedCommands: () => executedCommands(),
+    dataBytes: () => dataBytes(),
+  });
   writeTransportMarkerIfNew(config, self);
   let waitReason: string | undefined;
   const onNodeEvent: EventReporter = (event) => {
@@ -206,6 +209,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
 
   const server = new RedisServer(backend, settings);
   executedCommands = () => ({ [backend.group]: server.executedCommands });
+  dataBytes = () => backend.memory?.replica()?.dataSize.totalBytes;
   setStopHandler(() => {
     port.markStopping();
     void stopAndExit(node, {

@@ -35,7 +35,7 @@ export class OperatorPort {
     env: Environment = process.env,
     adminAddresses: Readonly<Record<string, string>> = {},
     startingReason = 'clients are not accepted yet',
-    completedCommands?: OperatorOptions['completedCommands'],
+    figures?: OperatorOptions['figures'],
   ) {
     this.#whyNotReady = () => startingReason;
     if (at === undefined) {
@@ -54,7 +54,7 @@ export class OperatorPort {
         nodes: adminAddresses,
         ...(token && { token }),
         ...(alternateToken && { alternateToken }),
-        ...(completedCommands && { completedCommands }),
+        ...(figures && { figures }),
         listening,
         notReady: () => this.#whyNotReady(),
       }),

@@ -1,7 +1,9 @@
 import type { GroupStatus } from '@synod/core';
 import { expect, test } from 'vitest';
+import type { PastEvent } from '../../../packages/operator/src/status/recent-events.js';
 import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
 import { viewOf } from '../../../packages/operator/src/view/cluster-view.js';
+import { linesIn } from '../../../packages/playground/src/live/event-lines.js';
 import { LiveRecorder } from '../../../packages/playground/src/live/live-recorder.js';
 import type { LiveView } from '../../../packages/playground/src/live/live-view-builder.js';
 
@@ -80,4 +82,43 @@ test('a long recording keeps its most recent part', () => {
   expect(recorder.from).toBeGreaterThan(30_000);
   expect(leadersAt(recorder, recorder.from)).toEqual(['a']);
   expect(recorder.recording.views.length).toBeLessThan(10);
+});
+
+const withEvents = (seen: LiveView, ...ofA: readonly PastEvent[]): LiveView => ({ ...seen, events: new Map([['a', ofA]]) });
+const linesOf = ({ events, newest, begun }: LiveRecorder) => linesIn(events.all, (newest as LiveView).view, 'kv', begun);
+
+test.each([-5000, 0, 5000])("an event selects the first state after it, if its node's clock is off by %i ms", (skewMs) => {
+  const recorder = new LiveRecorder();
+  const elected = { event: 'leading', group: 'kv', ballot: '2.a', time: START_MS + 1400 + skewMs };
+  recorder.add(withEvents(seenAfter(0, { kv: 'c' })));
+  recorder.add(withEvents(seenAfter(1000, { kv: 'c' })));
+  recorder.add(withEvents(seenAfter(2000, { kv: 'a' }), elected));
+  recorder.add(withEvents(seenAfter(3000, { kv: 'b' }), { ...elected }));
+  expect(linesOf(recorder)).toEqual([{ at: 2000, occurredAt: 1400 + skewMs, text: expect.stringContaining('a  was elected') }]);
+  expect(leadersAt(recorder, 2000)).toEqual(['a']);
+});
+
+test("a node's events stay after its restart, and those from before the recording have no state", () => {
+  const recorder = new LiveRecorder();
+  recorder.add(withEvents(seenAfter(0, { kv: 'a' }), { event: 'started', time: START_MS - 9000 }));
+  recorder.add(withEvents(seenAfter(1000, { kv: 'a' }), { event: 'started', time: START_MS + 500 }));
+  expect(linesOf(recorder).map(({ at }) => at)).toEqual([-9000, 1000]);
+});
+
+test('an event that grows to cover more groups is listed once, and the oldest events are evicted', () => {
+  const recorder = new LiveRecorder();
+  for (let second = 0; second < 300; second++)
+    for (const groups of [2, 3])
+      recorder.add(withEvents(seenAfter(1000 * second, { kv: 'a' }), { event: 'started', time: START_MS + 1000 * second, groups }));
+  expect(recorder.events.all.get('a')).toEqual(
+    Array.from({ length: 200 }, (_, i) => expect.objectContaining({ shownAt: 1000 * (100 + i), groups: 3 })),
+  );
+});
+
+test('the selected group stays while no node reports any group', () => {
+  const recorder = new LiveRecorder();
+  recorder.add(seenAfter(0, { kv: 'a', locks: 'c' }));
+  recorder.selectGroup('locks');
+  recorder.add(seenAfter(1000, {}));
+  expect([recorder.group, recorder.groups]).toEqual(['locks', ['kv', 'locks']]);
 });

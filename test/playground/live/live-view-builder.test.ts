@@ -4,11 +4,12 @@ import type { PastEvent } from '../../../packages/operator/src/status/recent-eve
 import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
 import { viewOf } from '../../../packages/operator/src/view/cluster-view.js';
 import { newestOf, type ReceivedHistory, rateText, segmentsOf } from '../../../packages/playground/src/live/chart-points.js';
+import { countedText } from '../../../packages/playground/src/live/counted-text.js';
 import { electionsOf } from '../../../packages/playground/src/live/elections.js';
 import type { StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';
 import { leadersText } from '../../../packages/playground/src/live/leaders-text.js';
 import { type LiveView, LiveViewBuilder } from '../../../packages/playground/src/live/live-view-builder.js';
-import { withSameAdvice } from '../../../packages/playground/src/live/merge-findings.js';
+import { splitAdvice, withSameAdvice } from '../../../packages/playground/src/live/merge-findings.js';
 import { withNewestLeaders } from '../../../packages/playground/src/live/newest-leader.js';
 import { viewsOf } from '../../../packages/playground/src/live/node-views.js';
 import { RateTracker } from '../../../packages/playground/src/live/rate-tracker.js';
@@ -133,17 +134,17 @@ test('an election is listed once, at the time of its first report, even if the w
     ['b', [event('following', '1.a', 5, { leader: 'a' }), event('leading', '2.b', 20)]],
     ['c', [event('following', '1.a', 4, { leader: 'a' }), event('following', '2.b', 21, { leader: 'b' })]],
   ]);
-  expect(electionsOf({ events, view: seenIn() }, 'kv')).toEqual([
-    { leader: 'b', ballot: '2.b', reporter: 'b', at: 20 },
-    { leader: 'a', ballot: '1.a', reporter: 'c', at: 4 },
+  expect(electionsOf({ events, view: seenIn() }, 'kv')).toMatchObject([
+    { leader: 'b', ballot: '2.b', reporter: 'b', source: { time: 20 } },
+    { leader: 'a', ballot: '1.a', reporter: 'c', source: { time: 4 } },
   ]);
 });
 
 test('an election in several groups is listed for another group only if its ballot is current there', () => {
   const elected = (ballot: string, time: number): PastEvent => ({ event: 'leading', group: 'other', groups: 5, ballot, time });
   const events = new Map([['a', [elected('7.a', 1), elected('3.a', 2)]]]);
-  expect(electionsOf({ events, view: seenIn(statusOf('a', 0, { ballot: '3.a' })) }, 'kv')).toEqual([
-    { leader: 'a', ballot: '3.a', reporter: 'a', at: 2 },
+  expect(electionsOf({ events, view: seenIn(statusOf('a', 0, { ballot: '3.a' })) }, 'kv')).toMatchObject([
+    { leader: 'a', ballot: '3.a', reporter: 'a', source: { time: 2 } },
   ]);
 });
 
@@ -203,4 +204,19 @@ test('a busy process is not shown as a slow disk', () => {
 
 test('a chart does not round a low rate to 0', () => {
   expect([0, 1 / 30, 2.46, 266.7].map(rateText)).toEqual(['0', '0.033', '2.5', '267']);
+});
+
+test('the first step of some advice is its first sentence, which may contain an address', () => {
+  expect(splitAdvice('Start b at 10.0.0.2:7300. If it fails, see "synod recover". Then wait.')).toEqual([
+    'Start b at 10.0.0.2:7300.',
+    'If it fails, see "synod recover". Then wait.',
+  ]);
+  expect(splitAdvice('')).toEqual(['', '']);
+});
+
+test('the rate says what each node counts, also for a node of release 0.14', () => {
+  const lately = { ...statusOf('a', 0, {}).status.lately, counted: 'writes' };
+  const view = seenIn(statusOf('a', 0, {}, { lately }), statusOf('b', 0, {}), statusOf('c', 0, {}, { lately }));
+  const paces = new Map(['a', 'b', 'c'].map((node) => [node, { commands: {} }]));
+  expect(countedText({ view, paces })).toBe('from callers on a and c: writes; from callers on b: with each transaction counted once');
 });

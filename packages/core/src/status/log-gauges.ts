@@ -74,6 +74,8 @@ export interface ReportedLearnerGauges
   sessions: number;
   /** The newest snapshot includes all slots below this one. */
   snapshot: number;
+  /** The size of the state's files, or else that of its last snapshot plus the estimated growth since. */
+  'synod:dataBytes': number;
   readQueueMs: number;
   /** Absent while no client has a watch session on the replica. */
   'synod:watches': WatchStatus;

@@ -1,6 +1,6 @@
 import type { Durations, Node } from '@synod/core';
 import { mergeHistograms, quantile } from './quantiles.js';
-import { countCompletedCommands } from './stats-window.js';
+import { NODE_FIGURES } from './workload-figures.js';
 
 /** Sampling interval in ms. `MAX_SAMPLES` samples cover one hour. */
 const SAMPLE_INTERVAL_MS = 30_000;
@@ -22,8 +22,8 @@ export interface HistorySample {
   readonly slowSync: number | null;
   /** Resident set size of the process, in bytes. */
   readonly memory: number | null;
-  /** Size in bytes of the node's newest snapshots, if its storage reports it. */
-  readonly state: number | null;
+  /** Estimated size in bytes of the node's replicas. */
+  readonly data: number | null;
 }
 
 /** The response to `GET /hour`: the node's metrics over the last hour, as time series. */
@@ -39,10 +39,10 @@ export interface HistoryResponse {
   readonly curves: Readonly<Record<keyof HistorySample, readonly (number | null)[]>>;
 }
 
-const SERIES_NAMES: readonly (keyof HistorySample)[] = ['commands', 'median', 'slow', 'sync', 'slowSync', 'memory', 'state'];
+const SERIES_NAMES: readonly (keyof HistorySample)[] = ['commands', 'median', 'slow', 'sync', 'slowSync', 'memory', 'data'];
 
 /** Stands for a sample that a stalled process did not take, so that older samples keep their place on the time axis. */
-const MISSED_SAMPLE: HistorySample = { commands: null, median: null, slow: null, sync: null, slowSync: null, memory: null, state: null };
+const MISSED_SAMPLE: HistorySample = { commands: null, median: null, slow: null, sync: null, slowSync: null, memory: null, data: null };
 
 type Sums = Record<'command' | 'sync', Pick<Durations, 'count' | 'ranges'>> & { readonly at: number; readonly completed: number };
 
@@ -57,7 +57,7 @@ export class MetricsHistory {
 
   constructor(
     private readonly node: Pick<Node, 'measures' | 'status'>,
-    private readonly countCommands = countCompletedCommands,
+    private readonly figures = NODE_FIGURES,
   ) {
     this.#lastTotals = this.#readTotals();
   }
@@ -88,7 +88,7 @@ export class MetricsHistory {
       sync: at('sync', 0.5),
       slowSync: at('sync', 0.99),
       memory: process.memoryUsage.rss(),
-      state: this.node.status().stateBytes ?? null,
+      data: this.figures.dataBytes(this.node.status()) ?? null,
     };
     this.#samples = [...this.#samples, ...Array.from({ length: missed }, () => MISSED_SAMPLE), point].slice(-MAX_SAMPLES);
   }
@@ -102,7 +102,7 @@ export class MetricsHistory {
 
   #readTotals(): Sums {
     const measures = this.node.measures();
-    const completed = Object.values(this.countCommands(measures)).reduce((sum, count) => sum + count, 0);
+    const completed = Object.values(this.figures.completedCommands(measures)).reduce((sum, count) => sum + count, 0);
     const histogramOf = (wanted: string) =>
       mergeHistograms(measures.durations.filter(({ name, plugin }) => name === wanted && plugin === undefined));
     return { at: performance.now(), completed, command: histogramOf('command'), sync: histogramOf('sync') };

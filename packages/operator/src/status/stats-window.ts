@@ -1,6 +1,7 @@
 import type { Durations, Measures, Node } from '@synod/core';
 import { DURATION_BOUNDS } from '@synod/core/internal';
 import { isSyncInflatedByLag } from './inflated-sync-time.js';
+import { NODE_FIGURES, sumsOf } from './workload-figures.js';
 
 /** Sampling interval in ms. `MAX_SAMPLES` samples cover about the last minute. */
 const SAMPLE_INTERVAL_MS = 5_000;
@@ -46,16 +47,16 @@ export interface RecentStats {
   /** Number of commands of this node's callers that completed since it started, by group. */
   readonly commands?: Readonly<Record<string, number>>;
   /**
+   * A few words on what `commands` counts.
+   * @internal
+   */
+  readonly counted?: string;
+  /**
    * For each kind of work, the groups in which the node has shed some during the last 5 to 10 s.
    * @internal
    */
   readonly shedding?: Readonly<Record<string, readonly string[]>>;
 }
-
-/** Returns the number of commands of this node's callers that have completed since it started, by group. */
-export type CommandCounter = (measures: Measures) => Readonly<Record<string, number>>;
-
-export const countCompletedCommands: CommandCounter = (measures) => Object.fromEntries(sumsOf(measures, 'commands.done'));
 
 interface Sample {
   readonly at: number;
@@ -88,7 +89,7 @@ export class StatsWindow {
 
   constructor(
     private readonly node: Pick<Node, 'measures' | 'status'>,
-    private readonly countCommands = countCompletedCommands,
+    private readonly figures = NODE_FIGURES,
   ) {}
 
   start(): void {
@@ -144,7 +145,8 @@ export class StatsWindow {
       leaderChanges: changes.reduce((max, count) => Math.max(max, count), 0),
       ...(this.#runningForMs() < CONNECT_GRACE_MS && ({ justStarted: true } satisfies Partial<RecentStats>)),
       ...(sinceResumeMs < CONNECT_GRACE_MS && ({ stoodStill: Math.round(this.#lastStall.after) } satisfies Partial<RecentStats>)),
-      commands: this.countCommands(measures),
+      commands: this.figures.completedCommands(measures),
+      counted: this.figures.counted,
       ...(now.shed.length > 0 && ({ shedding: sheddingBetween(this.#samples.at(-2) ?? before, now) } satisfies Partial<RecentStats>)),
     };
   }
@@ -169,9 +171,6 @@ const sheddingBetween = (before: Sample, now: Sample): Readonly<Record<string, r
       (groups[name.slice(SHED_PREFIX.length)] ??= []).push(group);
   return groups;
 };
-
-const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): readonly [string, number][] =>
-  counts.filter(({ name, plugin }) => name === wanted && plugin === undefined).map(({ group = '', value }) => [group, value]);
 
 /** Summarizes the sync times of the sampling intervals in which they reflect the disk, and not a stalled or overloaded process. */
 const syncStats = (samples: readonly Sample[]): DurationStats => {

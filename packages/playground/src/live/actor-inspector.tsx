@@ -1,7 +1,7 @@
 import type { TextTable } from '@synod/operator/internal/browser';
 import { useRef, useState } from 'preact/hooks';
 import { type ActorAccess, type Lookup, listDeadLetters, lookUpActor } from './actor-requests.js';
-import { timeText } from './health-summary.js';
+import { timeText } from './time-text.js';
 
 const Table = ({ title, columns, rows }: TextTable) => (
   <table>

@@ -23,7 +23,12 @@ const MEASURES: readonly Measure[] = [
   },
   { title: 'Disk sync time', name: 'sync', above: 'slowSync', legend: 'estimated median / p99,', text: msText },
   { title: 'Process memory', name: 'memory', text: bytesText },
-  { title: 'Size of the last snapshots', name: 'state', text: bytesText },
+  {
+    title: 'Size of the data',
+    name: 'data',
+    legend: 'estimated, and may include overwritten data until the next snapshot,',
+    text: bytesText,
+  },
 ];
 
 const [WIDTH, HEIGHT] = [300, 60];

@@ -2,13 +2,13 @@ import type { EventView } from '@synod/core/internal/text';
 import { formatList, type PastEvent, spanText } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
-export interface Election {
+export interface Election<Event extends PastEvent> {
   readonly leader: string;
   readonly ballot: string;
   /** The leader itself or, if its event is no longer available, the first node to follow it. That one may have started much later. */
   readonly reporter: string;
-  /** When `reporter` emitted its event, in ms since the epoch. */
-  readonly at: number;
+  /** The reporter's event. */
+  readonly source: Event;
 }
 
 /**
@@ -17,21 +17,24 @@ export interface Election {
  * Nodes merge simultaneous events of several groups into one, which names only the first group and its ballot. Such an event counts for
  * another group only if that group currently has the same ballot.
  */
-export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>, group: string): readonly Election[] => {
-  const byBallot = new Map<string, Election>();
+export const electionsOf = <Event extends PastEvent>(
+  { events, view }: Pick<LiveView, 'view'> & { readonly events: ReadonlyMap<string, readonly Event[]> },
+  group: string,
+): readonly Election<Event>[] => {
+  const byBallot = new Map<string, Election<Event>>();
   const reports = view.groups.find(({ name }) => name === group)?.reports.values() ?? [];
   const activeBallots = new Set([...reports].map(({ ballot }) => ballot));
   for (const [node, all] of events)
-    for (const { event, group: eventGroup, groups = 1, ballot, leader, time: at } of all as readonly (EventView &
-      Pick<PastEvent, 'time' | 'groups'>)[]) {
+    for (const source of all) {
+      const { event, group: eventGroup, groups = 1, ballot, leader, time } = source as PastEvent & EventView;
       if ((event !== 'leading' && event !== 'following') || (eventGroup !== group && (groups === 1 || !activeBallots.has(String(ballot)))))
         continue;
       const before = byBallot.get(String(ballot));
       const isLeader = event === 'leading';
-      if (before === undefined || isLeader || (before.reporter !== before.leader && at < before.at))
-        byBallot.set(String(ballot), { leader: isLeader ? node : String(leader), ballot: String(ballot), reporter: node, at });
+      if (before === undefined || isLeader || (before.reporter !== before.leader && time < before.source.time))
+        byBallot.set(String(ballot), { leader: isLeader ? node : String(leader), ballot: String(ballot), reporter: node, source });
     }
-  return [...byBallot.values()].sort((a, b) => b.at - a.at);
+  return [...byBallot.values()].sort((a, b) => b.source.time - a.source.time);
 };
 
 /**
@@ -47,5 +50,5 @@ export const ballotAgeText = (seen: Pick<LiveView, 'events' | 'view' | 'now'>, g
     return reporters.length === 0 ? undefined : `according to ${formatList(reporters.sort())}`;
   }
   const election = electionsOf(seen, group).find(({ reporter, ballot }) => reporter === leader && ballot === own.ballot);
-  return election && `won its current ballot ${spanText(seen.now - election.at)} ago`;
+  return election && `won its current ballot ${spanText(seen.now - election.source.time)} ago`;
 };

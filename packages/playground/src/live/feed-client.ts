@@ -3,7 +3,7 @@ import type { HistoryMessage, NodeMessage, NodesMessage } from './feed-messages.
 import { feedUrl } from './read-token.js';
 
 /** Interval in ms between attempts to find a responding node. */
-const RETRY_INTERVAL_MS = 1_000;
+export const RETRY_INTERVAL_MS = 1_000;
 /** Time in ms for which another node must keep responding before the page moves to it. */
 const FALLBACK_RECHECK_MS = 2_000;
 /** Timeout in ms of each request that checks whether a node responds, or asks why it refused the feed. */
@@ -117,7 +117,7 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
   };
   const findRespondingNode = async (): Promise<void> => {
     if (await responds('livez')) return listen();
-    for (const at of fallbacks()) if (await keepsResponding(`http://${at}/livez`)) return goTo(at);
+    for (const at of fallbacks()) if (await keepsResponding(at)) return goTo(at);
     retryLater();
   };
   const retryLater = (): void => void setTimeout(() => void findRespondingNode(), RETRY_INTERVAL_MS);
@@ -155,11 +155,14 @@ const responds = (url: string): Promise<boolean> =>
     () => false,
   );
 
-/** True if the URL also responds a while later. If all nodes are stopping, a move to one of them would end on the browser's error page. */
-const keepsResponding = async (url: string): Promise<boolean> => {
-  if (!(await responds(url))) return false;
+/** True if this browser reaches the node with the admin address `at`. */
+export const nodeResponds = (at: string): Promise<boolean> => responds(`http://${at}/livez`);
+
+/** True if the node also responds a while later. If all nodes are stopping, a move to one of them would end on the browser's error page. */
+const keepsResponding = async (at: string): Promise<boolean> => {
+  if (!(await nodeResponds(at))) return false;
   await new Promise((resolve) => setTimeout(resolve, FALLBACK_RECHECK_MS));
-  return responds(url);
+  return nodeResponds(at);
 };
 
 /** Parses and validates a feed message. The serving node forwards its peers' responses without parsing them. */

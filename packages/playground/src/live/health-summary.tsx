@@ -1,25 +1,10 @@
-import { countText, type Finding, spanText } from '@synod/operator/internal/browser';
+import { countText, spanText } from '@synod/operator/internal/browser';
 import { healthOf } from './cluster-health.js';
+import { FindingItems } from './finding-items.js';
 import { leadersText } from './leaders-text.js';
 import type { LiveView, Sighting } from './live-view-builder.js';
-import { withSameAdvice } from './merge-findings.js';
-import { pageUrlAt } from './read-token.js';
-
-export const timeText = (time: number): string => new Date(time).toLocaleTimeString('en-GB');
-
-const FindingItems = ({ findings }: { readonly findings: readonly Finding[] }) => (
-  <>
-    {withSameAdvice(findings).map(({ weight, texts, advice }) => (
-      <li key={texts[0]} class={weight === 'note' ? 'note' : ''}>
-        <b>
-          {weight !== 'note' && '! '}
-          {texts.join(' ')}
-        </b>{' '}
-        {advice}
-      </li>
-    ))}
-  </>
-);
+import { SightedNode } from './sighted-node.js';
+import { timeText } from './time-text.js';
 
 interface VerdictProps {
   readonly seen: LiveView;
@@ -27,36 +12,31 @@ interface VerdictProps {
   readonly isStale: boolean;
 }
 
-/** The health summary at the top of the page: whether the cluster serves now and, if it has problems, what to do. */
-export const Verdict = ({ seen, isStale }: VerdictProps) => {
-  const { view, findings } = seen;
+const Headline = ({ seen, isStale }: VerdictProps) => {
+  const { view } = seen;
   const { isHealthy, headline } = healthOf(seen);
   if (isStale)
     return (
-      <ul class="caption verdict">
-        <li>
-          <b>? No new status since {timeText(seen.now)}.</b> The last one showed{isHealthy ? ' no problem.' : `: ${headline}`}
-        </li>
-        <FindingItems findings={findings} />
-      </ul>
-    );
-  if (!isHealthy)
-    return (
-      <ul class="caption verdict wrong">
-        <li class="headline">{headline}</li>
-        <FindingItems findings={findings} />
-      </ul>
-    );
-  return (
-    <ul class="caption verdict">
       <li>
-        <b>{headline}</b> {leadersText(view.groups)}
-        {view.nodes.length === 1 ? 'It has one node.' : `All ${countText(view.nodes.length)} nodes can reach each other.`}
+        <b>? No new status since {timeText(seen.now)}.</b> The last one showed{isHealthy ? ' no problem.' : `: ${headline}`}
       </li>
-      <FindingItems findings={findings} />
-    </ul>
+    );
+  if (!isHealthy) return <li class="headline">{headline}</li>;
+  return (
+    <li>
+      <b>{headline}</b> {leadersText(view.groups)}
+      {view.nodes.length === 1 ? 'It has one node.' : `All ${countText(view.nodes.length)} nodes can reach each other.`}
+    </li>
   );
 };
+
+/** The health summary at the top of the page: whether the cluster serves now and, if it has problems, what to do. */
+export const Verdict = ({ seen, isStale }: VerdictProps) => (
+  <ul class={isStale || healthOf(seen).isHealthy ? 'caption verdict' : 'caption verdict wrong'}>
+    <Headline seen={seen} isStale={isStale} />
+    <FindingItems findings={seen.findings} />
+  </ul>
+);
 
 /** Dates the verdict. A suspended node keeps its last status until the next request to it has timed out. */
 export const StatusAge = ({ seen }: { readonly seen: LiveView }) => (
@@ -74,26 +54,31 @@ interface PastProps {
   readonly leave: () => void;
 }
 
-/** Marks the diagram and the figures as an earlier state, and lists the problems of that time. */
-export const PastNotice = ({ seen, now, leave }: PastProps) => (
-  <ul class="caption verdict past-notice">
-    <li>
-      <b>
-        {seen === undefined
-          ? 'Past view: the page received no data at that time, so it is unknown whether the cluster served reads and writes.'
-          : `Past view: the diagram and the key figures show the state around ${timeText(seen.now)}, about ${spanText(now - seen.now)} before the newest status.`}
-      </b>{' '}
-      <button type="button" onClick={leave}>
-        back to the present
-      </button>{' '}
-      {seen && (seen.findings.length === 0 ? 'There were no findings then.' : 'The findings then were:')}
-    </li>
-    {seen?.findings.map(({ text }) => (
-      <li key={text} class="note">
-        {text}
+/** The verdict of the earlier time that the diagram and the figures show, with the problems of that time. */
+export const PastVerdict = ({ seen, now, leave }: PastProps) => (
+  <section aria-label="then">
+    <h2>
+      Then{seen && `, around ${timeText(seen.now)}`}{' '}
+      <small>{seen && `${spanText(now - seen.now)} before the newest status, `}as in the diagram and the figures</small>
+    </h2>
+    <ul class="caption verdict past-verdict">
+      {seen === undefined ? (
+        <li>
+          <b>? The page received no data at that time, so it is unknown whether the cluster served reads and writes.</b>
+        </li>
+      ) : (
+        <>
+          <Headline seen={seen} isStale={false} />
+          <FindingItems findings={seen.findings.map((finding) => ({ ...finding, advice: '' }))} />
+        </>
+      )}
+      <li>
+        <button type="button" onClick={leave}>
+          back to the present
+        </button>
       </li>
-    ))}
-  </ul>
+    </ul>
+  </section>
 );
 
 interface LostProps {
@@ -115,10 +100,8 @@ export const Unknown = ({ since, node, why, sightings }: LostProps) => (
     </li>
     {sightings
       .filter(({ hasFailedSince }) => !hasFailedSince)
-      .map(({ node: other, at, time }) => (
-        <li key={other}>
-          <a href={pageUrlAt(at)}>Node {other}</a> was responding as of {timeText(time)}.
-        </li>
+      .map((sighting) => (
+        <SightedNode key={sighting.at} {...sighting} />
       ))}
   </ul>
 );

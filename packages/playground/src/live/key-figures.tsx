@@ -1,5 +1,6 @@
-import { countText, formatList } from '@synod/operator/internal/browser';
+import { countText } from '@synod/operator/internal/browser';
 import { Term } from '../viewer/term.js';
+import { countedText } from './counted-text.js';
 import { ballotAgeText } from './elections.js';
 import type { LiveView } from './live-view-builder.js';
 import { largestLagText } from './replication-lag.js';
@@ -27,8 +28,7 @@ export const Numbers = ({ seen, group }: Props) => {
         </Term>
       )}
       <Term label="commands per second">
-        {rates.size === 0 ? '–' : countText(Math.round(commands))}{' '}
-        {rates.size > 0 && <small>of callers on {formatList([...rates.keys()].sort())}</small>}
+        {rates.size === 0 ? '–' : countText(Math.round(commands))} {rates.size > 0 && <small>{countedText(seen)}</small>}
       </Term>
       {chosen !== undefined && <Term label="entries known to be chosen">{countText(chosen)}</Term>}
       {lag !== undefined && (

@@ -10,7 +10,7 @@ import { healthOf } from './cluster-health.js';
 import { linesIn } from './event-lines.js';
 import { follow } from './feed-client.js';
 import { GroupChoice } from './group-selector.js';
-import { PastNotice, StatusAge, Unknown, Verdict } from './health-summary.js';
+import { PastVerdict, StatusAge, Unknown, Verdict } from './health-summary.js';
 import { Numbers } from './key-figures.js';
 import { LiveRecorder } from './live-recorder.js';
 import { LiveViewBuilder } from './live-view-builder.js';
@@ -42,6 +42,8 @@ export const LiveApp = () => {
   watched.selectGroup(new URLSearchParams(address).get('group') ?? undefined);
   const [lost, setLost] = useState<string>();
   const [needsToken, setNeedsToken] = useState(false);
+  // A group stays in this set while its replicas are down, so that the form for its actors keeps its input.
+  const [actorGroups] = useState(() => new Set<string>());
   const isLost = lost !== undefined;
   const lastMessageAt = useRef(Date.now());
   useEffect(() => {
@@ -74,7 +76,7 @@ export const LiveApp = () => {
   const shown = useMemo(
     () => ({
       ...{ recording: watched.recording, from: watched.from, begun, cluster: EQUAL },
-      lines: newest === undefined ? [] : linesIn(newest, group, begun),
+      lines: newest === undefined ? [] : linesIn(watched.events.all, newest.view, group, begun),
       linksAt: (time: number) => {
         const then = watched.at(time);
         return then === undefined ? unknownLinks(watched.recording.at(time).nodes) : linksIn(then);
@@ -102,42 +104,37 @@ export const LiveApp = () => {
     replay.toEnd();
     changed();
   };
-  const hasActors = newest.view.groups.some(
-    ({ name, reports }) => name === group && [...reports.values()].some((each) => each.durableActors),
-  );
+  for (const { name, reports } of newest.view.groups) if ([...reports.values()].some((each) => each.durableActors)) actorGroups.add(name);
   return (
     <div class={!isNow ? 'past' : isLost ? 'stale' : ''}>
       <header>
         <h1>
           <a href={location.pathname}>Synod: {newest.name}</a>
         </h1>
-        {newest.view.groups.length > 1 && (
-          <GroupChoice
-            groups={newest.view.groups.map(({ name }) => name)}
-            group={group}
-            choose={(name) => go(`${new URLSearchParams({ group: name })}`)}
-          />
+        {watched.groups.length > 1 && (
+          <GroupChoice groups={watched.groups} group={group} choose={(name) => go(`${new URLSearchParams({ group: name })}`)} />
         )}
         <span class={isLost || !isNow ? 'source lost' : 'source'} role="status">
           {isLost ? '✗ not live' : isNow ? `${isStale ? 'waiting for' : '● live from'} node ${newest.self}` : 'past view'}
         </span>
       </header>
-      {group !== undefined && hasActors && <ActorInspector key={group} group={group} />}
+      {group !== undefined && actorGroups.has(group) && <ActorInspector key={group} group={group} />}
       <Viewer
         shown={shown}
         replay={replay}
         changed={changed}
         says={
           <>
-            <div aria-live="polite">
+            <section aria-label="now" aria-live="polite">
+              {!isNow && <h2>Now</h2>}
               {isLost ? (
                 <Unknown since={newest.now} node={newest.self} why={lost} sightings={cluster.sightings} />
               ) : (
                 <Verdict seen={newest} isStale={isStale} />
               )}
-            </div>
-            {!isLost && <StatusAge seen={newest} />}
-            {!isNow && <PastNotice seen={seen} now={newest.now} leave={showPresent} />}
+            </section>
+            {!isLost && isNow && <StatusAge seen={newest} />}
+            {!isNow && <PastVerdict seen={seen} now={newest.now} leave={showPresent} />}
             {seen && group !== undefined && <Numbers seen={seen} group={group} />}
             {seen && group !== undefined && <ActorsPanel seen={seen} group={group} />}
           </>

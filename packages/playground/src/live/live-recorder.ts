@@ -1,6 +1,7 @@
 import { UNSEEN } from '../history/initial-node-view.js';
 import type { NodeView } from '../history/node-view-builder.js';
 import { Recording } from '../history/recording.js';
+import { EventLog } from './event-log.js';
 import type { LiveView } from './live-view-builder.js';
 import { viewsOf } from './node-views.js';
 
@@ -38,6 +39,8 @@ export class LiveRecorder {
   #recordedGroup: string | undefined;
   #recording = new Recording([]);
   readonly #views = new Map<string, NodeView>();
+  #groups: readonly string[] = [];
+  readonly events = new EventLog();
 
   /** The wall-clock time at time 0 of the recording, in ms since the epoch. */
   begun = 0;
@@ -62,9 +65,14 @@ export class LiveRecorder {
     return this.#samples.at(-1)?.seen;
   }
 
+  /** The names of the cluster's groups. They stay while no node reports any, as when the only responding node restarts. */
+  get groups(): readonly string[] {
+    return this.#groups;
+  }
+
   /** The group whose leader and progress are recorded: the selected one, or else the first. */
   get group(): string | undefined {
-    const groups = this.newest?.view.groups.map(({ name }) => name) ?? [];
+    const { groups } = this;
     return this.#selectedGroup !== undefined && groups.includes(this.#selectedGroup) ? this.#selectedGroup : groups[0];
   }
 
@@ -85,6 +93,8 @@ export class LiveRecorder {
     // Never let a sample's time precede the previous one's, even if the clock is set back. A sample with the same time as the previous one
     // replaces it.
     const at = Math.max(seen.now - this.begun, last?.at ?? 0);
+    if (seen.view.groups.length > 0) this.#groups = seen.view.groups.map(({ name }) => name);
+    this.events.add(seen.events, at, this.begun);
     if (this.#isFeedLost && last !== undefined && at > last.at + LAST_VIEW_VALIDITY_MS)
       this.#append({ at: last.at + LAST_VIEW_VALIDITY_MS, seen: last.seen, isGap: true });
     this.#isFeedLost = false;

@@ -16,3 +16,10 @@ export const withSameAdvice = (findings: readonly Finding[]): readonly MergedFin
     return { weight: first.weight, advice: same.length === 1 ? first.advice : genericAdvice(first), texts: same.map(({ text }) => text) };
   });
 };
+
+/** Splits advice into its first sentence, which is the first step to take, and the rest. */
+export const splitAdvice = (advice: string): readonly [firstStep: string, rest: string] => {
+  const [first] = new Intl.Segmenter('en', { granularity: 'sentence' }).segment(advice);
+  const length = first?.segment.length ?? 0;
+  return [advice.slice(0, length).trim(), advice.slice(length)];
+};

@@ -58,7 +58,7 @@ export class PlaybackController implements PlaybackSource {
   setRecording(of: Pick<PreparedRecording, 'recording' | 'from'>, lines: Lines): void {
     this.#source = of;
     const { from, end } = this;
-    this.#stops = [...new Set([from, ...lines.map(({ at }) => at), end])].filter((at) => at >= from && at <= end);
+    this.#stops = [...new Set([from, ...lines.map(({ at }) => at), end])].filter((at) => at >= from && at <= end).sort((a, b) => a - b);
     if (this.#time < from) this.#time = from;
   }
 

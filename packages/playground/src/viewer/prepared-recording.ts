@@ -5,7 +5,13 @@ import type { LinkState } from '../page/link-state.js';
 import type { Majority } from '../page/majorities.js';
 import type { ValueColors } from '../page/value-colors.js';
 
-export type Lines = readonly { readonly at: number; readonly text: string }[];
+export type Lines = readonly {
+  /** The time at which the recording shows the event's effects. */
+  readonly at: number;
+  /** The time of the event itself, by which the lines are sorted. Default: `at`. */
+  readonly occurredAt?: number;
+  readonly text: string;
+}[];
 
 /** A recording prepared for the viewer, from any source: a simulation, the flight recorders of real nodes, or the live page. */
 export interface PreparedRecording {

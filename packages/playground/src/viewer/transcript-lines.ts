@@ -3,7 +3,9 @@ import type { Lines } from './prepared-recording.js';
 
 /** Replaces the ms at the start of each line with the wall-clock time, if the lines come from real nodes. */
 export const withTimes = (lines: Lines, begun: number | undefined, now: number): Lines =>
-  begun === undefined ? lines : lines.map(({ at, text }) => ({ at, text: text.replace(/^-?[\d.]+/, () => clockText(begun + at, now)) }));
+  begun === undefined
+    ? lines
+    : lines.map(({ at, occurredAt = at, text }) => ({ at, text: text.replace(/^-?[\d.]+/, () => clockText(begun + occurredAt, now)) }));
 
 /** Returns the lines that contain all the search words. A single letter is taken as a node name, and must match a whole word. */
 export const withWords = (lines: Lines, words: string): Lines => {

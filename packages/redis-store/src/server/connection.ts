@@ -10,7 +10,7 @@ import { ProtocolError, RequestReader } from './request-reader.js';
 import { NO_REPLY, type ServerReply, toResp } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
-import type { StoreTask } from './store-task.js';
+import { executedCommandsOf, type StoreTask } from './store-task.js';
 import { submitWhileFull } from './submit-while-full.js';
 import { FollowUpTask, replyTask, TaskQueue } from './task-queue.js';
 
@@ -164,7 +164,7 @@ export class Connection {
         let isSplit = false;
         try {
           replies = await this.#sendToStore(batch);
-          this.serverState.executedCommands += replies.length;
+          for (let i = 0; i < replies.length; i++) this.serverState.executedCommands += executedCommandsOf(batch[i]!, replies[i]!);
         } catch (error) {
           // One failing read, such as an HSCAN whose reply is too large, fails the whole query. Retry the reads one by one, so that only
           // that read fails.

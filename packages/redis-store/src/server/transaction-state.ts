@@ -142,6 +142,7 @@ const execTask = (queued: readonly QueuedCommand[], watched: readonly Call[], su
     access: request.transaction.some(({ command }) => command.access === 'write') ? 'write' : 'read',
     request,
     bytes: requestSize(request),
+    commands: calls.length,
     // If the transaction has a command that the server runs itself, such as SELECT, do not batch later commands with it: their meaning may
     // depend on that command.
     alone: calls.length < queued.length,

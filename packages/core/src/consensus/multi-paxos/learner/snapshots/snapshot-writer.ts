@@ -58,6 +58,8 @@ export class SnapshotWriter {
   #bytes = 0;
   readonly #headroom: DiskHeadroom;
   readonly #stateSize: StateSizeEstimator;
+  /** The size of an on-disk state at the last check for a due snapshot. */
+  #bytesOnDisk: number | undefined;
   #next: number;
   /** The first slot not covered by a durable ordinary snapshot. */
   #ordinaryNext: number;
@@ -115,6 +117,11 @@ export class SnapshotWriter {
   /** Estimated size in bytes of a snapshot taken now. */
   get estimate(): number {
     return this.replica.bytesOnDisk ?? this.#stateSize.estimated;
+  }
+
+  /** A recent `estimate` that may also be read after the machine has closed its files. */
+  get lastEstimate(): number {
+    return this.#bytesOnDisk ?? this.#stateSize.estimated;
   }
 
   /** True while a snapshot that was explicitly requested through `request` is not durable yet. */
@@ -223,7 +230,7 @@ export class SnapshotWriter {
    */
   get #intervalFactor(): number {
     const { bytes } = this.interval;
-    if (this.replica.bytesOnDisk !== undefined) return ON_DISK_INTERVAL_FRACTION;
+    if (this.#bytesOnDisk !== undefined) return ON_DISK_INTERVAL_FRACTION;
     return this.size < LARGE_SNAPSHOT_BYTES ? 1 : Math.max(1, Math.min(this.size, this.logBytes * MAX_LOG_FRACTION) / bytes);
   }
 
@@ -236,13 +243,14 @@ export class SnapshotWriter {
   }
 
   #isDue(behind: boolean): boolean {
+    this.#bytesOnDisk = this.replica.bytesOnDisk;
     const { slots, bytes } = this.interval;
     const factor = this.#jitterFactor * this.#intervalFactor;
     const closesGap = this.#hasGap && !behind && this.#hasCooledDown;
     const isRequested = this.isRequested && this.replica.next >= this.#requestedBelow;
     // Take the first snapshot of an on-disk state immediately. Until one refers to that state, a restart would have to replay the whole
     // log.
-    const isFirst = this.#next === 0 && this.#slots > 0 && this.replica.bytesOnDisk !== undefined;
+    const isFirst = this.#next === 0 && this.#slots > 0 && this.#bytesOnDisk !== undefined;
     if (isFirst || closesGap || isRequested || this.#slots >= slots * factor || this.#bytes >= bytes * factor) return true;
     if (this.logMemory.isExceeded(this.#jitterFactor) || this.replica.needsCheckpoint) return true;
     return this.#bytes >= Math.max(this.#headroom.minLoggedBytes, this.size) && this.#headroom.isLow;

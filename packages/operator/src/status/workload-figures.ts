@@ -1,0 +1,24 @@
+import type { Measures, NodeStatus } from '@synod/core';
+import type { ClosedNodeStatus } from '@synod/core/internal';
+
+/** The source of the live page's throughput and data size. A program that knows them better than its node supplies its own. */
+export interface WorkloadFigures {
+  /** A few words on what `completedCommands` counts. */
+  readonly counted: string;
+  /** Returns the number of commands of this node's callers that have completed since it started, by group. */
+  readonly completedCommands: (measures: Measures) => Readonly<Record<string, number>>;
+  /** Returns the size of this node's replicas, or undefined if it is unknown. */
+  readonly dataBytes: (status: NodeStatus) => number | undefined;
+}
+
+export const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): readonly [string, number][] =>
+  counts.filter(({ name, plugin }) => name === wanted && plugin === undefined).map(({ group = '', value }) => [group, value]);
+
+export const NODE_FIGURES: WorkloadFigures = {
+  counted: 'replicated commands, without reads',
+  completedCommands: (measures) => Object.fromEntries(sumsOf(measures, 'commands.done')),
+  dataBytes: (status) => {
+    const sizes = Object.values((status as ClosedNodeStatus).groups).flatMap((group) => group['synod:dataBytes'] ?? []);
+    return sizes.length === 0 ? undefined : sizes.reduce((sum, bytes) => sum + bytes);
+  },
+};

@@ -1,0 +1,1 @@
+export const timeText = (time: number): string => new Date(time).toLocaleTimeString('en-GB');
