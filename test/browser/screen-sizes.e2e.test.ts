@@ -122,6 +122,7 @@ test('on cramped screens, the panels can be used, and long values stay within th
     await page.getByLabel('value to propose').press('Enter');
   }
   await page.getByText('Two values are chosen:').waitFor();
+  await page.getByText('more', { exact: true }).click();
   for (const viewport of CRAMPED_SIZES) {
     await resize(page, viewport);
     expect(await overflowingLines(page)).toEqual([]);
