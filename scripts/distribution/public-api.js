@@ -18,6 +18,7 @@ const reference = async () => {
   const app = await Application.bootstrap({
     name: 'Synod',
     entryPoints: entries.map((entry) => entry.file),
+    // TypeDoc's TypeScript 6 rejects the target of `tsconfig.base.json`.
     tsconfig: join(root, 'packages/playground/reference.tsconfig.json'),
     skipErrorChecking: true,
     excludeInternal: true,
