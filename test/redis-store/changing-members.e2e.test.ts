@@ -6,6 +6,7 @@ import { byTier } from '../support/tier.js';
 import { WriteLoad } from './support/write-load.js';
 
 const WRITERS = byTier(4, 8);
+const WRITES_PER_STEP = byTier(50, 2_000);
 /** The errors of `members.js` whose remedy is to ask another node. */
 const NODE_IS_GONE = /cannot connect to|no response from|stopped responding|does not answer/;
 
@@ -26,39 +27,49 @@ test.each(['zmq', 'tcp', 'nats'] as const)(
         expect(output).toMatch(NODE_IS_GONE);
       }
     };
-    load.start(WRITERS);
-    await load.progress();
+    const besideWrites = (step: () => Promise<void>) => Promise.all([load.write(WRITERS, WRITES_PER_STEP), step()]);
+    const write = () => load.write(WRITERS, WRITERS);
+    await write();
 
     // A node loses its disk, and is paused while it is readmitted.
-    await cluster.destroy('b');
-    await cluster.start('b');
+    await besideWrites(async () => {
+      await cluster.destroy('b');
+      await cluster.start('b');
+    });
     const replaced = change('replace', 'b');
-    await cluster.pause('b', () => load.progress());
-    expect(await replaced).toContain('done: b is a member with its current data');
+    await cluster.pause('b', write);
+    await besideWrites(async () => expect(await replaced).toContain('done: b is a member with its current data'));
 
     // The leader is killed after the new members are chosen, and before the change completes.
     await Promise.all([join('d', 'a'), join('e', 'c')]);
     members = [...members, 'd', 'e'];
     load.useNodes(members);
     const added = change('add', 'd', 'e');
-    await cluster.node('d').prints('now has these members: a, b, c, d, e');
-    const leader = await cluster.leader();
-    await cluster.kill(leader);
-    await load.progress();
-    await (cluster.ids.includes(leader) ? cluster.start(leader) : join(leader, 'c'));
-    expect(await added).toContain('done: d, e are members');
+    let leader = '';
+    await besideWrites(async () => {
+      await cluster.node('d').prints('now has these members: a, b, c, d, e');
+      leader = await cluster.leader();
+      await cluster.kill(leader);
+    });
+    await write();
+    await besideWrites(async () => {
+      await (cluster.ids.includes(leader) ? cluster.start(leader) : join(leader, 'c'));
+      expect(await added).toContain('done: d, e are members');
+    });
 
     // The leader and one more node are removed, and a new member is killed meanwhile.
     const leaving = [...new Set([await cluster.leader(), 'a', 'b'])].slice(0, 2);
-    const removed = change('remove', ...leaving);
-    const staying = ['e', 'd'].find((id) => !leaving.includes(id))!;
-    await cluster.kill(staying);
-    await join(staying, 'c');
-    expect(await removed).toContain('can be shut down');
-    load.useNodes(members.filter((id) => !leaving.includes(id)));
-    for (const id of leaving) await cluster.destroy(id);
+    await besideWrites(async () => {
+      const removed = change('remove', ...leaving);
+      const staying = ['e', 'd'].find((id) => !leaving.includes(id))!;
+      await cluster.kill(staying);
+      await join(staying, 'c');
+      expect(await removed).toContain('can be shut down');
+      load.useNodes(members.filter((id) => !leaving.includes(id)));
+      for (const id of leaving) await cluster.destroy(id);
+    });
 
-    await load.progress();
+    await write();
     await load.verify();
   },
 );
