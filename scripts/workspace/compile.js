@@ -23,7 +23,7 @@ const modified = (file) => statSync(file).mtimeMs;
 const isWhole = (project) => {
   const notes = join(project, 'tsconfig.tsbuildinfo');
   const [sources, dist] = [join(project, 'src'), join(project, 'dist')];
-  if (!existsSync(notes)) return false;
+  if (!existsSync(notes) || !existsSync(dist)) return false;
   const finished = modified(notes);
   const built = new Set(filesIn(dist));
   const expected = filesIn(sources)

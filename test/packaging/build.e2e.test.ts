@@ -38,6 +38,8 @@ describe('npm run build', () => {
 
   test('rebuilds a removed output directory or file', async () => {
     await rm(at('packages/one/dist'), { recursive: true });
+    // As a change of branch does, these writes make the sources newer than the last build.
+    for (const name of ['a', 'b']) await write(`packages/one/src/${name}.ts`, `export const ${name} = 1;\n`);
     await build();
     await expect(built('a.js')).resolves.toContain('a = 1');
     await rm(at('packages/one/dist/a.js'));
