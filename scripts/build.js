@@ -25,6 +25,6 @@ const status = compile(parts, values['no-check'] ? ['--noCheck'] : []);
 if (status === 0 && existsSync(join(root, 'packages/playground'))) {
   // The playground needs all protocols.
   if (parts.length === 0) await writeProtocolList(join(root, 'packages/playground/stages.js'));
-  await makeLivePage(join(root, 'packages/operator/page'));
+  if (existsSync(join(root, 'packages/operator/dist'))) await makeLivePage(join(root, 'packages/operator/page'));
 }
 process.exitCode = status;

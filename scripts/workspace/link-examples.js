@@ -1,7 +1,7 @@
 /** Lets the examples import `synod` in this workspace, as they do in a user's project. */
-import { existsSync, lstatSync, mkdirSync, symlinkSync, unlinkSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { packageNames, readSynod, root, writeFiles } from './packages.js';
+import { packageNames, readSynod, root } from './packages.js';
 
 /**
  * Writes `examples/node_modules/synod`, whose `dist/NAME` is a link to `packages/NAME/dist`. Node.js and the compiler follow links, so
@@ -12,7 +12,9 @@ export const linkExamples = () => {
   const dist = join(folder, 'dist');
   const { name, type, exports } = readSynod();
   mkdirSync(dist, { recursive: true });
-  writeFiles(folder, [['package.json', JSON.stringify({ name, type, exports })]]);
+  const [file, manifest] = [join(folder, 'package.json'), JSON.stringify({ name, type, exports })];
+  // The compiler checks every example again once this file is newer than its output.
+  if (!existsSync(file) || readFileSync(file, 'utf8') !== manifest) writeFileSync(file, manifest);
   for (const each of packageNames()) {
     const link = join(dist, each);
     if (existsSync(link)) continue;

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { textOf } from '../docs/blocks.js';
 import { ROOT } from '../packaging/checkout.js';
@@ -30,6 +30,19 @@ test('the examples import from synod, and only names that are public', () => {
   const imports = EXAMPLES.flatMap(importsOf).filter(({ from }) => /^@?synod(?!\/example-)/.test(from));
   expect(imports.length).toBeGreaterThan(100);
   expect(imports.filter(({ from, name }) => !current.has(`${from} ${name}`))).toEqual([]);
+});
+
+/** Returns the projects that `tsc -b` compiles for a project, which is a folder or a configuration file. */
+const referencesOf = (project: string): readonly string[] => {
+  const config = project.endsWith('.json') ? project : join(project, 'tsconfig.json');
+  const { references = [] } = JSON.parse(textOf(config)) as { references?: { path: string }[] };
+  return references.map(({ path }) => join(dirname(config), path)).flatMap((each) => [each, ...referencesOf(each)]);
+};
+
+test.each(EXAMPLES)('%s references every package that it imports, since npm run example compiles no other', (example) => {
+  const compiled = referencesOf(STANDALONE.includes(example) ? `examples/.workspace/${example}.json` : `examples/${example}`);
+  const imported = importsOf(example).flatMap(({ from }) => /^synod\/([\w-]+)/.exec(from)?.[1] ?? []);
+  expect(compiled).toEqual(expect.arrayContaining(['core', ...imported].map((name) => join('packages', name))));
 });
 
 test.each(STANDALONE)('%s lists exactly the packages that it imports besides synod', (example) => {
