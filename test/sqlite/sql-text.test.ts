@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { blankCommentsAndQuoted, portableText, withoutLiterals } from '../../packages/sqlite/src/sql-text.js';
+import { blankCommentsAndQuoted, namesBeforeParenthesis, portableText, withoutLiterals } from '../../packages/sqlite/src/sql-text.js';
 
 /** The pattern with which releases up to 0.14 have computed the checksums in the log. */
 const RELEASED_QUOTED = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
@@ -14,6 +14,10 @@ test('finds the same quoted texts and comments as earlier releases', () => {
 
 test('scans a literal of any length', () => {
   expect(blankCommentsAndQuoted(`x'${'a'.repeat(2e7)}'`).trim()).toBe('x');
+});
+
+test('a no-break space is a name, as in SQLite, and no whitespace', () => {
+  expect([...namesBeforeParenthesis('f \u00a0\n("g" (')].map(({ name }) => name)).toEqual(['\u00a0', 'g']);
 });
 
 test('a message quotes only the start of a statement, without its data', () => {

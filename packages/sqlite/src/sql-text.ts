@@ -83,7 +83,7 @@ export const unquoteIdentifiers = (sql: string): string => replaceQuoted(sql, (f
 /** Yields each word or quoted text that a parenthesis follows, as in a function call. The SQL must have no comments. */
 export function* namesBeforeParenthesis(sql: string): Generator<{ readonly name: string; readonly index: number }> {
   const masked = replaceQuoted(sql, (found) => '['.padEnd(found.length, ']'));
-  for (const { 1: token = '', 2: parenthesis, index } of masked.matchAll(/(\[\]+|[\w$\u0080-\uffff]+)(\s*\()?/g))
+  for (const { 1: token = '', 2: parenthesis, index } of masked.matchAll(/(\[\]+|[\w$\u0080-\uffff]+)([\t-\r ]*\()?/g))
     if (parenthesis) yield { name: withoutQuotes(sql.slice(index, index + token.length)), index };
 }
 
