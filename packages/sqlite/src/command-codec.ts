@@ -1,4 +1,4 @@
-import { type Codec, RefusedError } from '@synod/core';
+import type { Codec } from '@synod/core';
 import { plainData } from '@synod/core/internal';
 
 /*
@@ -18,12 +18,6 @@ const marked = (bytes: Uint8Array): Uint8Array => {
   result.set(bytes, 1);
   return result;
 };
-
-export const oldFormatError = (): Error =>
-  new RefusedError(
-    'OLD_NODES',
-    'statements need log format 8. Run this version of Synod on every node, then call node.of(database.group).upgrade(). Nothing was written',
-  );
 
 export const commandCodec = <Command extends object>(): Required<Pick<Codec<Command>, 'encode' | 'decode' | 'batch' | 'olderLogs'>> => {
   const plain = plainData<Command>('command');

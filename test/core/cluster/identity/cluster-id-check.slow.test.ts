@@ -224,5 +224,5 @@ test('a node that sends no cluster id is refused, unless it asks where it can jo
   sendFrom('b', { kind: 'topologyRequest' });
   expect(refused()).toBeUndefined();
   sendFrom('visitor', news);
-  expect(refused()).toContain('node visitor sends no cluster id, so it runs a release of Synod before 0.13');
+  expect(refused()).toContain('node visitor sends no cluster id, so it runs a release of Synod before 0.14');
 });

@@ -1,6 +1,5 @@
 import type { CheckpointDurable } from '../../consensus/eager-checkpointer.js';
 import { ascii, flag, index, list, message, oneOf, structure, text, trailing } from '../../encoding/field-codecs.js';
-import { hash32 } from '../../encoding/hash32.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
 import { type Member, type Membership, membershipField } from '../../replication/log/membership.js';
 import { type GroupWire, kindsOf } from '../../transport/frame-codec.js';
@@ -166,9 +165,6 @@ const wire: WireMessages<Gossip | TopologyRequest | TopologyResponse> = {
     isAcceptedFromAnyCluster: true,
   },
 };
-
-/** The id of the directory's group in frames. It is a constant, so that a node that knows nothing about the cluster can send requests. */
-export const DIRECTORY_GROUP_ID = hash32(`${NODES} directory/1`);
 
 export const NODES_WIRE: GroupWire = {
   name: NODES,

@@ -117,9 +117,6 @@ export const QUORUMS_FORMAT = 4;
  */
 export const GIVEN_UP_FORMAT = 5;
 
-/** The first log format that records the active state machine version. */
-export const VERSIONS_FORMAT = 6;
-
 /**
  * The first log format in which the state after each command is made equal to what a snapshot of it would restore, and values that
  * snapshots cannot preserve are refused.
