@@ -258,7 +258,9 @@ describe('a damaged frame', () => {
       }),
     ]).frames[0] as Uint8Array;
     new DataView(frame.buffer, frame.byteOffset).setUint32(frame.length - 4, 0xffff_ffff);
-    expect(read(frame).refusals).toEqual([{ why: 'malformed', detail: 'a read from a: 4294967295 items announced, 0 bytes left' }]);
+    expect(read(frame).refusals).toEqual([
+      { why: 'malformed', detail: 'a synod:readIndexRequest from a: 4294967295 items announced, 0 bytes left' },
+    ]);
   });
 });
 

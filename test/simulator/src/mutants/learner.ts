@@ -105,7 +105,7 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'silent-donor-kept',
     file: fetching,
-    find: 'if (transfer.asked === 0 || this.context.now() - lastResponseAt < donorTimeoutMsOf(transfer))',
+    find: 'if (transfer.asked === 0 || now - Math.max(lastResponseAt, transfer.queuedAt) < donorTimeoutMsOf(transfer))',
     replace: 'if (true)',
     breaks: 'a donor that fell silent is given up for another',
   },

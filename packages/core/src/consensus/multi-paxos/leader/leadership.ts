@@ -19,6 +19,7 @@ import type {
   TimeoutNow,
   WriteSkipMark,
 } from '../messages.js';
+import { LinkDelays } from '../shared/link-delays.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import { isKnownDown } from '../shared/peer-liveness.js';
@@ -186,7 +187,8 @@ export class Leadership {
     return true;
   }
 
-  onLeaderHeartbeat({ ballot, commit, quiesces }: LeaderHeartbeat): void {
+  onLeaderHeartbeat({ ballot, commit, quiesces, delayMs = 0 }: LeaderHeartbeat): void {
+    this.context.shared?.(LinkDelays).setIncoming(ballot.node, delayMs, this.context.now());
     if (!this.observeBallot(ballot)) return;
     const { follower } = this;
     // Ignore the heartbeat only if its ballot is below this node's own, or below that of the node it follows. Any other ballot that this
@@ -463,7 +465,8 @@ export class Leadership {
     // Spec rule "suspend: the leader repeats phase 1 before its next command"
     if (activeLeader.logTime.hasMissedSuspend) return void this.stepDown('its machine was suspended');
     const { learners, changes } = this.peers;
-    const silent = activeLeader.onHeartbeatTimer(this.#timer.timeoutMs, this.overrides.phase2 === undefined);
+    const delayMs = this.context.shared?.(LinkDelays).outgoingMs(this.context.now()) ?? 0;
+    const silent = activeLeader.onHeartbeatTimer(this.#timer.timeoutMs + delayMs, this.overrides.phase2 === undefined);
     if (silent !== undefined) {
       // Increase the election timeout before stepping down, because the silent acceptors may only be slow.
       this.#timer.increaseTimeout();

@@ -99,7 +99,7 @@ export class EntryReceiver {
     this.parts.batcher.flush();
     const before = replica.next;
     const { missing } = applyLoop;
-    catchUp.onResponse(first, entries);
+    catchUp.onResponse(first, entries, peer.node);
     repair.peerReached(commit, peer);
     guard.caughtUp(commit);
     this.#receive(first, entries, commit);

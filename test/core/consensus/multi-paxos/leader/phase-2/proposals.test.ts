@@ -5,6 +5,8 @@ import type { Entry } from '../../../../../../packages/core/src/replication/log/
 import { entryOf } from '../../../fixtures.js';
 import { ABC_PLACEMENT, entryOfBytes, Phase2Bench } from '../phase-2-bench.js';
 
+const acceptsOf = ({ sent }: Phase2Bench): readonly string[] => sent.filter((line) => line.startsWith('accept '));
+
 describe('proposals', () => {
   const proposalsOf = (sparing?: 'sparing', slots = 100) => {
     const leader = new Phase2Bench('a', ABC_PLACEMENT, { window: { slots, bytes: 1e9 } });
@@ -31,7 +33,7 @@ describe('proposals', () => {
     const sent = [2, 10].map((slots) => {
       const { leader, proposals } = proposalsOf(undefined, slots);
       proposals.propose(new Array<Entry>(5).fill(entryOfBytes(1024 * 1024)));
-      return leader.sent.length;
+      return acceptsOf(leader).length;
     });
     expect(sent).toEqual([9, 15]);
   });
@@ -48,7 +50,7 @@ test('proposals that were too many to send at once are sent with the next heartb
   const leader = new Phase2Bench('a', ABC_PLACEMENT, { window: { slots: 2, bytes: 1e9 } });
   const proposals = new Proposals(leader.context);
   proposals.propose(new Array<Entry>(5).fill(entryOfBytes(1024 * 1024)));
-  expect(leader.sent).toHaveLength(9);
+  expect(acceptsOf(leader)).toHaveLength(9);
   proposals.beat(0);
-  expect(leader.sent).toHaveLength(6);
+  expect(acceptsOf(leader)).toHaveLength(6);
 });

@@ -304,7 +304,7 @@ describe('a catch-up client', () => {
 
   test("requests no slot that is queued on the leader's link, until that link falls silent", () => {
     const { t, client, advance } = installedClient();
-    client.onResponse(9, [{ ...noop, payload: new Uint8Array(200_000) }]);
+    client.onResponse(9, [{ ...noop, payload: new Uint8Array(200_000) }], 'b');
     advance(10, 40);
     client.onLeaderEntries(40);
     t.clear();
@@ -316,7 +316,7 @@ describe('a catch-up client', () => {
 
   test("requests no large response while its node's phase 1 advances", () => {
     const { t, client, advance } = installedClient();
-    client.onResponse(9, [{ ...noop, payload: new Uint8Array(200_000) }]);
+    client.onResponse(9, [{ ...noop, payload: new Uint8Array(200_000) }], 'b');
     advance(10, 40);
     client.onPhase1Progress();
     t.clear();
@@ -328,7 +328,7 @@ describe('a catch-up client', () => {
 
   test('forgets its duplicates once a response is quick, and so repeats a lost request soon', () => {
     const { t, client, advance } = installedClient();
-    const respond = (first: number): void => client.onResponse(first, [{ ...noop, payload: new Uint8Array(200_000) }]);
+    const respond = (first: number): void => client.onResponse(first, [{ ...noop, payload: new Uint8Array(200_000) }], 'b');
     respond(9);
     advance(10, 10);
     client.continueFrom(B);

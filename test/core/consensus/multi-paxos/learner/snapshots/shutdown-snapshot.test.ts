@@ -41,7 +41,7 @@ describe('a final snapshot', () => {
     const t = new RoleBench('learner');
     const replica = { next: 1 };
     const snapshots = { request: vi.fn(), isRequested: true, bytesWritten: 0, isDiskSpaceLow: false };
-    const final = new ShutdownSnapshot(t.context, t.effects, 500, replica, snapshots);
+    const final = new ShutdownSnapshot(t.context, t.effects, 500, replica, snapshots, { entryAt: () => undefined });
     t.role = { 'synod:finalSnapshotProgressTimer': () => final.checkProgress() };
     final.begin(chosenEnd, false);
     return { t, replica, snapshots, final };

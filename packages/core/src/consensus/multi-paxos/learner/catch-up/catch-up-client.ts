@@ -50,10 +50,14 @@ export class CatchUpClient {
   #reportsCopying = false;
   /** The first snapshot offer since the replica reached the slot `next`. */
   #firstOffer: { readonly next: number; readonly at: number } | undefined;
+  /** True while this learner needs a snapshot, and other groups use up the link. */
+  #awaitsLink = false;
   /** The error message describing how this node's on-disk state was lost, if it was. */
   #lostStateMessage: string | undefined;
   /** The unanswered request for the entries from slot `next` on. */
-  #request: { readonly next: number; readonly firstSentAt: number; readonly sentAt: number; readonly sends: number } | undefined;
+  #request:
+    | { readonly next: number; readonly node: string; readonly firstSentAt: number; readonly sentAt: number; readonly sends: number }
+    | undefined;
   /** The size of the last response in this catch-up, which is the estimate for the next. */
   #responseBytes = 0;
   /** The number of responses in this catch-up that brought nothing new. Each shows that a request was resent too early. */
@@ -180,11 +184,15 @@ export class CatchUpClient {
   }
 
   /** Records a peer's response. Call before its entries are executed. */
-  onResponse(first: number, entries: readonly Entry[]): void {
+  onResponse(first: number, entries: readonly Entry[], node: string): void {
     const request = this.#request;
     if (this.#donor !== undefined) this.#donor.advancedAt = this.context.now();
     const isFirst = !this.hasLargeResponses;
     if (entries.length > 0) this.#responseBytes = entries.reduce((sum, entry) => sum + sizeOfEntry(entry), 0);
+    // Any other response answers an earlier request, and so was ahead on the link.
+    const sentAt = request?.node === node && request.next === first ? request.firstSentAt : Number.NEGATIVE_INFINITY;
+    if (entries.length > 0)
+      this.fetcher.link.onResponse(node, this.context.self.group, { bytes: this.#responseBytes, sentAt }, this.context.now());
     const isSlow = request !== undefined && this.context.now() - request.firstSentAt > this.retryMs;
     if (entries.length > 0 && this.hasLargeResponses && (isFirst || isSlow)) this.#countedResponses++;
     if (request !== undefined && first < request.next && first + entries.length <= request.next) {
@@ -205,6 +213,8 @@ export class CatchUpClient {
   get #isResponseInTransit(): boolean {
     const request = this.#request;
     if (request?.next !== this.missing()) return false;
+    const { context, retryMs } = this;
+    if (this.fetcher.link.isQueued(request.node, context.self.group, { retryMs, sentAt: request.sentAt }, context.now())) return true;
     const transferMs = this.#transferMs(request.sends);
     return transferMs > 0 && !this.#lossDetector.isLost(request.sentAt, this.retryMs + transferMs, this.context.now());
   }
@@ -311,7 +321,7 @@ export class CatchUpClient {
     const now = this.context.now();
     const { firstSentAt, sends } = this.#request?.next === next ? this.#request : { firstSentAt: now, sends: 0 };
     // A poll for entries that may not exist expects no response.
-    this.#request = next < this.commit ? { next, firstSentAt, sentAt: now, sends: sends + 1 } : undefined;
+    this.#request = next < this.commit ? { next, node: peer.node, firstSentAt, sentAt: now, sends: sends + 1 } : undefined;
     this.effects.send(peer, { kind: Kind.catchUpRequest, next });
   }
 
@@ -328,6 +338,8 @@ export class CatchUpClient {
       this.#lagDetector.markLagging(this.#commit, this.context.now());
       return this.requestSoon();
     }
+    this.#awaitsLink &&= this.behind > 0 && !this.fetcher.link.hasRoomForTransfer(this.context.now());
+    if (this.#awaitsLink) return this.#armTimer(this.retryMs);
     const source = this.#source;
     this.#source = undefined;
     if (this.behind === 0) return this.#requestUnproven();
@@ -360,7 +372,8 @@ export class CatchUpClient {
     if (next <= this.replica.next || this.fetcher.isActive) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
     if (this.#source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
-    if (!this.#delaysOffer(prefersEntries) && mayReplaceState()) return this.fetchSnapshotFrom(node, next);
+    this.#awaitsLink = !this.fetcher.link.hasRoomForTransfer(this.context.now());
+    if (!this.#delaysOffer(prefersEntries) && !this.#awaitsLink && mayReplaceState()) return this.fetchSnapshotFrom(node, next);
     this.learnCommit(next);
     this.requestSoon();
   }

@@ -10,6 +10,7 @@ import { Kind } from '../../messages/kinds.js';
 import type { CatchUpRequest, MultiPaxosMessage, SnapshotRequest, SnapshotWindow } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { MESSAGE_CHUNK_BYTES, messageChunkOf } from '../../shared/message-size-limits.js';
+import { ReplicaProbes } from '../../shared/replica-probes.js';
 import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 import type { LogTail } from './log-tail.js';
 import { SnapshotSender } from './snapshot-transfer.js';
@@ -23,6 +24,8 @@ const RATE_LIMIT_INTERVAL_MS = 250;
  */
 export class CatchUpServer {
   #sender: SnapshotSender;
+  /** The first slot after the snapshot from which this learner has started. */
+  readonly #firstSlot: number;
   #throttledAt = Number.NEGATIVE_INFINITY;
   /** True if a `sendNextFragment` message to this learner itself is pending. */
   #isSending = false;
@@ -36,7 +39,10 @@ export class CatchUpServer {
     private readonly permissions: Pick<ReplicaPermissions, 'may' | 'holds'>,
     /** Updates the replica's health with any damage that the state machine has found. */
     private readonly checkDamage: () => void,
+    /** The option `tail`. For a learner that lags by more slots, a snapshot may be a smaller transfer than the acceptor's log. */
+    private readonly tailSlots: number,
   ) {
+    this.#firstSlot = replica.next;
     this.#sender = this.#newSender();
   }
 
@@ -53,7 +59,7 @@ export class CatchUpServer {
   /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
   onCatchUpRequest({ next }: CatchUpRequest, requester: Address): void {
     if (this.permissions.holds('wrong')) return;
-    const retained = messageChunkOf(this.tail.from(next, MESSAGE_CHUNK_BYTES));
+    const retained = messageChunkOf(this.#entriesFrom(next));
     const entries = next === 0 && this.#dependsOnInitial(retained[0]) ? [] : retained;
     this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
     if (next >= this.replica.next) return;
@@ -61,6 +67,19 @@ export class CatchUpServer {
     if (entries.length === 0 && !this.permissions.may('donate', 'aheadOfOwnVote')) return;
     if (entries.length === 0) return this.effects.send(requester, { kind: Kind.snapshotOffer, next: this.replica.next });
     this.effects.send(requester, { kind: Kind.catchUpResponse, first: next, entries, commit: this.replica.next });
+  }
+
+  /** The tail is empty after a restart from a snapshot, but the local acceptor's log still ends with the entries that this covers. */
+  #entriesFrom(next: number): readonly Entry[] {
+    const { context, tail } = this;
+    const isJustBeforeStart = next > 0 && next < this.#firstSlot && next >= this.#firstSlot - this.tailSlots;
+    if (!isJustBeforeStart || tail.firstRetained > this.#firstSlot) return tail.from(next, MESSAGE_CHUNK_BYTES);
+    return (
+      context
+        .shared?.(ReplicaProbes)
+        .chosenFrom.get(context.address('acceptor'))?.(next)
+        .slice(0, this.#firstSlot - next) ?? []
+    );
   }
 
   /** True if the log was upgraded, and a replay from its `first` entry would start from the requester's own `initial`. */

@@ -5,6 +5,7 @@ import { Kind } from '../../messages/kinds.js';
 import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSizeOrGone } from '../../messages.js';
 import { transferAllowanceMs } from '../../shared/loss-detector.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
+import { CatchUpLink } from './catch-up-link.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { FragmentStore } from './fragment-store.js';
 import { LINK_WINDOW_BYTES, MAX_SHARED_LINK_FACTOR, SnapshotReceiver } from './snapshot-transfer.js';
@@ -41,14 +42,18 @@ interface Transfer {
   /** The snapshot fragments below this number are acknowledged: the sender need not resend them, even if this node restarts. */
   ackedBelow: number;
   /**
-   * Approximate size of the snapshot in bytes. It is 0 if the sender has not reported it, because it runs a version that sends fragments
-   * only on request.
+   * Approximate size of the snapshot in bytes. It is 0 until the sender has reported it. Until then, each fragment is
+   * requested separately.
    */
   size: number;
   /** Min time in ms for which the snapshot's sender may be silent before the transfer is abandoned. */
   readonly minTimeoutMs: number;
   readonly startedAt: number;
   lastResponseAt: number;
+  /** When the next fragment was last found to wait behind those of other groups. */
+  queuedAt: number;
+  /** When the fragments below each `end` were requested, in ascending order. It has only those that have not arrived. */
+  readonly requests: { readonly end: number; sentAt: number }[];
   /** Number of requests sent since the snapshot's sender last responded. */
   asked: number;
   /** The size of the largest fragment that has arrived, which is the estimate for the next. */
@@ -70,6 +75,7 @@ const donorTimeoutMsOf = ({ minTimeoutMs, startedAt, lastResponseAt }: Transfer)
 export class SnapshotFetcher {
   #transfer: Transfer | undefined;
   readonly #store: FragmentStore;
+  readonly link: CatchUpLink;
   readonly #etaEstimator = new EtaEstimator();
   /** Total number of snapshot fragments received, across all transfers. */
   fetched = 0;
@@ -89,6 +95,7 @@ export class SnapshotFetcher {
     private readonly wait: (ms: number) => void,
     retained?: Iterable<Uint8Array>,
   ) {
+    this.link = context.shared?.(CatchUpLink) ?? new CatchUpLink();
     this.#store = new FragmentStore(context, effects, snapshotBytes, retained);
   }
 
@@ -100,7 +107,7 @@ export class SnapshotFetcher {
     return this.#transfer !== undefined;
   }
 
-  /** True from the donor's first response until the transfer ends. A donor of a release that reports no size does not count. */
+  /** True from the donor's first response until the transfer ends. */
   get isReceiving(): boolean {
     return (this.#transfer?.size ?? 0) > 0;
   }
@@ -146,6 +153,10 @@ export class SnapshotFetcher {
   /** Handles a fragment. Returns the restored state if the fragment was the last one. */
   onFragment(fragment: SnapshotFragment, donor: string): ReplicaRestoring | undefined {
     const transfer = this.#transfer;
+    // A fragment of an abandoned transfer was requested earlier than any pending one.
+    const requests = transfer?.receiver.transfer === fragment.transfer ? transfer.requests : [];
+    const { sentAt = Number.NEGATIVE_INFINITY } = requests.find(({ end }) => fragment.fragment < end) ?? {};
+    this.link.onResponse(donor, this.context.self.group, { bytes: fragment.bytes.length, sentAt }, this.context.now());
     if (transfer?.receiver.donor !== donor) return undefined;
     transfer.fragmentBytes = Math.max(transfer.fragmentBytes, fragment.bytes.length);
     const { receiver, size, early } = transfer;
@@ -165,8 +176,13 @@ export class SnapshotFetcher {
       accepted = following;
     }
     this.completed = { bytes: receiver.bytes, donorTimeoutMs: donorTimeoutMsOf(transfer) };
-    this.#transfer = undefined;
+    this.#endTransfer();
     return receiver.into;
+  }
+
+  #endTransfer(): void {
+    this.#transfer = undefined;
+    this.link.endTransfer(this.context.self.group);
   }
 
   #recordArrival(transfer: Transfer): void {
@@ -218,14 +234,21 @@ export class SnapshotFetcher {
       this.#advanceWindow(transfer);
       return true;
     }
-    if (transfer.asked === 0 || this.context.now() - lastResponseAt < donorTimeoutMsOf(transfer)) this.#requestMissing();
+    const now = this.context.now();
+    const { sentAt = now } = transfer.requests[0] ?? {};
+    if (this.link.isQueued(receiver.donor, this.context.self.group, { retryMs: this.retryMs, sentAt }, now)) {
+      // A repeated request also counts as queued at first, which must not keep a donor that ignores it.
+      if (transfer.asked <= 1) transfer.queuedAt = now;
+      this.#awaitFragment(transfer);
+    } else if (transfer.asked === 0 || now - Math.max(lastResponseAt, transfer.queuedAt) < donorTimeoutMsOf(transfer))
+      this.#requestMissing();
     else this.discardTransfer();
     return this.isActive;
   }
 
   /** Ends the transfer and releases its fragments, because they are covered by a durable snapshot or another snapshot must be fetched. */
   discardTransfer(): void {
-    this.#transfer = undefined;
+    this.#endTransfer();
     this.#store.clear();
   }
 
@@ -252,6 +275,7 @@ export class SnapshotFetcher {
   #start(receiver: SnapshotReceiver<ReplicaRestoring>, minTimeoutMs = DONOR_TIMEOUT.retries * this.retryMs): void {
     const now = this.context.now();
     this.#etaEstimator.reset();
+    this.link.renewTransfer(this.context.self.group, now);
     this.#transfer = {
       receiver,
       ackedBelow: receiver.expected,
@@ -259,6 +283,8 @@ export class SnapshotFetcher {
       minTimeoutMs,
       startedAt: now,
       lastResponseAt: now,
+      queuedAt: now,
+      requests: [],
       asked: 0,
       fragmentBytes: 0,
       intervalMs: 0,
@@ -270,14 +296,16 @@ export class SnapshotFetcher {
   #requestMissing(): void {
     const transfer = this.#transfer as Transfer;
     this.#sendWindow(transfer);
-    // Also request the first missing fragment explicitly, which all releases understand.
     this.#request(transfer);
+    const [oldest] = transfer.requests;
+    if (oldest !== undefined) oldest.sentAt = this.context.now();
     transfer.asked++;
     this.#awaitFragment(transfer);
   }
 
   /** Restarts the timeout, and allows for the transfer of a fragment. */
   #awaitFragment({ fragmentBytes, size, asked, intervalMs }: Transfer): void {
+    this.link.renewTransfer(this.context.self.group, this.context.now());
     // A snapshot often starts with small chunks, which do not predict the next.
     const bytes = Math.max(fragmentBytes, Math.min(size, MESSAGE_CHUNK_BYTES));
     const allowanceMs = transferAllowanceMs(bytes, asked + 1);
@@ -297,11 +325,13 @@ export class SnapshotFetcher {
     this.effects.send(this.context.address('learner', donor), { kind: Kind.snapshotRequest, transfer, fragment });
   }
 
-  #sendWindow({ receiver, ackedBelow }: Transfer): void {
+  #sendWindow({ receiver, ackedBelow, requests }: Transfer): void {
     const { donor, transfer, expected, bytes } = receiver;
     // Convert a flow-control window from bytes to a number of fragments, assuming that the next fragments have the average size so far.
     const fitting = (window: number): number => Math.max(1, Math.min(MAX_WINDOW_FRAGMENTS, Math.floor((window * expected) / (bytes + 1))));
-    const end = expected === 0 ? 1 : Math.min(expected + fitting(WINDOW_BYTES.link), ackedBelow + fitting(WINDOW_BYTES.disk));
+    const end = expected === 0 ? 1 : Math.min(expected + fitting(this.link.windowBytes), ackedBelow + fitting(WINDOW_BYTES.disk));
+    while ((requests[0]?.end ?? Number.POSITIVE_INFINITY) <= expected) requests.shift();
+    if (end > (requests.at(-1)?.end ?? expected)) requests.push({ end, sentAt: this.context.now() });
     this.effects.send(this.context.address('learner', donor), {
       kind: Kind.snapshotWindow,
       transfer,

@@ -1,14 +1,18 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
+import type { Entry } from '../../../../replication/log/entry.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
+import type { RecentLog } from '../recent-log.js';
 import type { SnapshotWriter } from './snapshot-writer.js';
 
 /** Max time in ms that a stopping node waits for its final snapshot while that is stalled on a nearly full disk. */
 const FULL_DISK_TIMEOUT_MS = 1000;
 /** Max time in ms that a stopping node, after its remaining slots, waits for other replicas to confirm its state while the log grows. */
 const DISPUTE_TIMEOUT_MS = 5000;
+/** Max number of slots by which a stopping learner assumes to be ahead of its acceptor's commit index. */
+const MAX_UNCOMMITTED_SLOTS = 64;
 
 /**
  * Writes a learner's final snapshot during an orderly stop. The learner first executes every slot that its node has voted for, as long as
@@ -21,6 +25,7 @@ export class ShutdownSnapshot {
   #chosenEnd = 0;
   /** The slot after this node's last vote; infinite until the local acceptor has responded. */
   #votedEnd = 0;
+  #hasAcceptor = false;
   #last = { progress: 0, at: 0 };
   /** The time from which the stop no longer waits for a dispute to end. */
   #disputeDeadline = Number.POSITIVE_INFINITY;
@@ -32,6 +37,7 @@ export class ShutdownSnapshot {
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next'>,
     private readonly snapshots: Pick<SnapshotWriter, 'request' | 'isRequested' | 'bytesWritten' | 'isDiskSpaceLow'>,
+    private readonly log: Pick<RecentLog, 'entryAt'>,
   ) {}
 
   /** True once the stopping learner must execute no more entries, because its final snapshot was requested or abandoned. */
@@ -53,6 +59,7 @@ export class ShutdownSnapshot {
     if (this.#phase !== 'running') return;
     this.#phase = 'draining';
     this.#chosenEnd = chosenEnd;
+    this.#hasAcceptor = hasAcceptor;
     if (hasAcceptor) {
       this.#votedEnd = Number.POSITIVE_INFINITY;
       this.effects.send(this.context.address('acceptor'), { kind: Kind.resumeLearnerFeed, next: this.replica.next, wantsVotedEnd: true });
@@ -75,6 +82,7 @@ export class ShutdownSnapshot {
     if (this.#phase !== 'draining' || !this.#isDrained) return;
     if (!isDisputed) {
       this.#phase = 'writing';
+      if (this.#hasAcceptor) this.#passLastEntries();
       this.snapshots.request(this.replica.next);
     } else if (this.context.now() >= this.#disputeDeadline) this.#abandon('the other replicas have not confirmed the state');
   }
@@ -96,6 +104,18 @@ export class ShutdownSnapshot {
         return this.#abandon('there is not enough disk space');
     }
     this.#armTimer();
+  }
+
+  /** After the restart, only the acceptor's log can supply the last entries to a node that has stopped earlier. */
+  #passLastEntries(): void {
+    const { next } = this.replica;
+    const lastExecuted: Entry[] = [];
+    for (let slot = next - 1; slot >= next - MAX_UNCOMMITTED_SLOTS; slot--) {
+      const entry = this.log.entryAt(slot);
+      if (entry === undefined) break;
+      lastExecuted.unshift(entry);
+    }
+    this.effects.send(this.context.address('acceptor'), { kind: Kind.resumeLearnerFeed, next, lastExecuted });
   }
 
   #abandon(reason: string): void {
