@@ -78,17 +78,20 @@ const restrictionsOf = (action: ReplicaAction) =>
     return permission === true ? [] : [{ condition, exceptions: permission || [] }];
   });
 
-/** The rows of each column that restrict its action. Every slot checks those of `execute`. */
-const RESTRICTIONS = {
-  execute: restrictionsOf('execute'),
-  snapshot: restrictionsOf('snapshot'),
-  donate: restrictionsOf('donate'),
-  replace: restrictionsOf('replace'),
+/** Returns the rows of each column that restrict its action, without the `impossible` conditions. */
+const restrictionsWithout = (...impossible: ReplicaCondition[]) => {
+  const of = (action: ReplicaAction) => restrictionsOf(action).filter(({ condition }) => !impossible.includes(condition));
+  return { execute: of('execute'), snapshot: of('snapshot'), donate: of('donate'), replace: of('replace') };
 };
+
+const RESTRICTIONS = restrictionsWithout();
+/** Every slot checks these. */
+const RESTRICTIONS_WHILE_SERVING = restrictionsWithout('blocked', 'outdated', 'distrusted', 'wrong');
 
 /** Evaluates `PERMISSIONS` for one replica. The conditions are tested in the order of the table, until one forbids the action. */
 export class ReplicaPermissions {
-  readonly #tests: ReadonlyMap<string, () => boolean>;
+  readonly #health: Replica['health'];
+  readonly #tests: Readonly<Record<ReplicaCondition, () => boolean>>;
 
   constructor(
     replica: Pick<Replica, 'health' | 'next' | 'lostNext' | 'stallReason' | 'defect'>,
@@ -104,15 +107,16 @@ export class ReplicaPermissions {
       stalled: () => replica.stallReason !== undefined,
       defective: () => replica.defect !== undefined,
     };
-    this.#tests = new Map(Object.entries({ ...ofRole, ...own }));
+    this.#tests = { ...ofRole, ...own };
+    this.#health = health;
   }
 
-  readonly holds = (condition: ReplicaCondition): boolean => (this.#tests.get(condition) as () => boolean)();
+  readonly holds = (condition: ReplicaCondition): boolean => this.#tests[condition]();
 
   /** Returns true if the action is allowed. A caller that prepares the action passes the condition that it deals with itself as `apartFrom`. */
   may(action: ReplicaAction, apartFrom?: ReplicaCondition): boolean {
-    for (const { condition, exceptions } of RESTRICTIONS[action])
-      if (condition !== apartFrom && this.holds(condition) && !exceptions.some(this.holds)) return false;
+    for (const { condition, exceptions } of (this.#health.isServing ? RESTRICTIONS_WHILE_SERVING : RESTRICTIONS)[action])
+      if (condition !== apartFrom && this.#tests[condition]() && !exceptions.some(this.holds)) return false;
     return true;
   }
 }

@@ -26,7 +26,7 @@ interface CheckpointSchedulerParts {
     SnapshotWriter,
     'hasSavedInstalled' | 'isDiskSpaceLow' | 'next' | 'onDurable' | 'onStateInstalled' | 'request' | 'writeIfDue'
   >;
-  readonly finalSnapshot: Pick<ShutdownSnapshot, 'begin' | 'checkProgress' | 'isFrozen' | 'onVotedEnd' | 'startIfDrained'>;
+  readonly finalSnapshot: Pick<ShutdownSnapshot, 'begin' | 'checkProgress' | 'hasBegun' | 'isFrozen' | 'onVotedEnd' | 'startIfDrained'>;
   readonly changeLogSaver: Pick<ChangeLogSaver, 'hasRecords' | 'takeRecords'>;
   readonly repair: Pick<ReplicaRepair, 'checkDamage'>;
   readonly supervisor: Pick<HealthSupervisor, 'recordRepair' | 'stopIfFailed'>;
@@ -63,11 +63,17 @@ export class CheckpointScheduler {
     const { repair, permissions, snapshots, finalSnapshot, catchUp } = this.parts;
     // Check for damage first: a query may have found the state corrupted, and a snapshot of a corrupted state would fail.
     repair.checkDamage();
+    if (finalSnapshot.hasBegun) this.#advanceStop();
+    if (!replica.health.isServing && permissions.holds('unsavable')) snapshots.request(replica.next);
+    if (permissions.may('snapshot')) snapshots.writeIfDue(catchUp.behind > 0);
+  }
+
+  #advanceStop(): void {
+    const { replica } = this.healthContext;
+    const { permissions, snapshots, finalSnapshot } = this.parts;
     const isUsable = replica.health.isTrusted && !permissions.holds('lostState');
     finalSnapshot.startIfDrained(isUsable, permissions.holds('disputed') && !this.isInstallUnsaved);
     if (finalSnapshot.isFrozen && isUsable && snapshots.next === replica.next) this.#saveChangeLog();
-    if (permissions.holds('unsavable')) snapshots.request(replica.next);
-    if (permissions.may('snapshot')) snapshots.writeIfDue(catchUp.behind > 0);
   }
 
   /** Keeps the commands that the final snapshot covers available to change feeds. */

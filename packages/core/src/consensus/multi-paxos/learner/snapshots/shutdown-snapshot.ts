@@ -40,6 +40,10 @@ export class ShutdownSnapshot {
     private readonly log: Pick<RecentLog, 'entryAt'>,
   ) {}
 
+  get hasBegun(): boolean {
+    return this.#phase !== 'running';
+  }
+
   /** True once the stopping learner must execute no more entries, because its final snapshot was requested or abandoned. */
   get isFrozen(): boolean {
     return this.#phase === 'writing' || this.#phase === 'abandoned';
