@@ -38,7 +38,8 @@ interface Props {
 export const NodeCard = (props: Props) => {
   const { view, roles, place, isChosen, values, client, clashes, isSelected, showsAll, isHighlighted, highlightedCells, choose } = props;
   const { node, state, leading, promised, standing, facts } = view;
-  const cells = withSnapshotRow(view);
+  // The votes that a violation is about may be in slots that the snapshot covers.
+  const cells = highlightedCells?.size ? view.cells : withSnapshotRow(view);
   const { heading, detail, label } = cardTextsOf(view, roles);
   const shown = showsAll ? cells : cells.filter((cell) => !HOUSEKEEPING_ENTRIES.includes(cell.chosen ?? cell.vote?.text ?? ''));
   return (
