@@ -264,6 +264,26 @@ test('state$ fails as state() does if its node cannot load the state', async () 
   await expect(actors.Actor.state('a')).rejects.toThrow(SyntaxError);
 });
 
+test.each([
+  ['a string', 'x'.repeat(3e6)],
+  ['bytes', new Uint8Array(3e6)],
+])('a method can read and shrink a state that a migration has grown far beyond the limit with %s', async (_, large) => {
+  const grown = (body: (actor: { state: Fields }) => unknown) => classOf<Fields>(() => ({ data: 0 }), body, [() => ({ data: large })]);
+  const stored = '0:{"data":1}';
+  expect(
+    await storedBy(
+      grown(({ state }) => void state.data),
+      stored,
+    ),
+  ).toBeUndefined();
+  expect(
+    await storedBy(
+      grown(({ state }) => void (state.data = (state.data as string).length)),
+      stored,
+    ),
+  ).toBe('1:{"data":3000000}');
+});
+
 test('state$ and state() fail on a state that newer code has migrated', async () => {
   const newer = classOf(
     () => ({ n: 0 }),

@@ -13,8 +13,8 @@ export type EncodedValue = string;
 export const MAX_VALUE_BYTES = 128 * 1024;
 /** Size at which encoding is abandoned. Below it, errors report the exact size. */
 const MAX_ENCODED_BYTES = 16 * MAX_VALUE_BYTES;
-/** Max size of a value in which holes count, and a shared object counts at each occurrence. */
-const MAX_EXPANDED_BYTES = 64 * 1024 * 1024;
+/** Max size of a migrated state, and of a value in which holes count, and a shared object counts at each occurrence. */
+export const MAX_EXPANDED_BYTES = 64 * 1024 * 1024;
 const MAX_JSON_DEPTH = 64;
 const LOSSLESS_PREFIX = '~';
 
@@ -38,31 +38,35 @@ export const UNSHARED: EncodingHint = { isJson: false, mayShare: false };
 
 /**
  * Encodes plain data, in which a `RefusedError` counts as a plain object. Throws `RefusedError`: `NOT_PLAIN_DATA` with the path, or
- * `TOO_LARGE` with the size.
+ * `TOO_LARGE` with the size. Encoding is abandoned above `maxWorkBytes`.
  */
 export const encodeValue = (
   subject: keyof typeof CODECS,
   value: unknown,
   maxBytes = Number.POSITIVE_INFINITY,
   hint = NO_HINT,
+  maxWorkBytes = MAX_ENCODED_BYTES,
 ): EncodedValue => {
   if (value === undefined) return '';
-  if (hint.isJson || (minJsonSize(value, 0) <= MAX_ENCODED_BYTES && !(typeof value === 'object' && hint.mayShare && sharesObjects(value))))
+  if (
+    hint.isJson ||
+    (minJsonSize(value, 0, maxWorkBytes) <= maxWorkBytes && !(typeof value === 'object' && hint.mayShare && sharesObjects(value)))
+  )
     return checkSize(subject, JSON.stringify(value), maxBytes);
   try {
-    return checkSize(subject, encodeLosslessly(subject, value, maxBytes), maxBytes);
+    return checkSize(subject, encodeLosslessly(subject, value, maxBytes, maxWorkBytes), maxBytes);
   } catch (thrown) {
     // Errors are rare in data, so they are looked for only after it has been refused.
     const plain = thrown instanceof RefusedError && thrown.code === 'NOT_PLAIN_DATA' ? withPlainErrors(value, new Map(), 0) : value;
     if (plain === value) throw thrown;
-    return checkSize(subject, encodeLosslessly(subject, plain, maxBytes), maxBytes);
+    return checkSize(subject, encodeLosslessly(subject, plain, maxBytes, maxWorkBytes), maxBytes);
   }
 };
 
-const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown, maxBytes: number): EncodedValue => {
+const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown, maxBytes: number, maxWorkBytes: number): EncodedValue => {
   const abandoned = (bytes: number): Error => tooLargeError(subject, `more than ${bytes}`, Math.min(maxBytes, MAX_VALUE_BYTES));
-  const { copy, isData, isOversized } = copyWithoutViews(value, MAX_ENCODED_BYTES);
-  if (isOversized) throw abandoned(MAX_ENCODED_BYTES);
+  const { copy, isData, isOversized } = copyWithoutViews(value, maxWorkBytes);
+  if (isOversized) throw abandoned(maxWorkBytes);
   let bytes: Uint8Array;
   try {
     bytes = CODECS[subject].encode(isData ? copy : value, MAX_EXPANDED_BYTES);
@@ -120,17 +124,17 @@ const isJsonObject = (value: unknown): value is Record<string, unknown> => {
   return prototype === Object.prototype || (prototype !== null && isPlainObject(value));
 };
 
-/** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
-export const minJsonSize = (value: unknown, depth: number): number => {
+/** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `maxSize`. */
+export const minJsonSize = (value: unknown, depth: number, maxSize = MAX_ENCODED_BYTES): number => {
   if (typeof value === 'string') return 1 + value.length;
   if (value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0))) return 1;
   let size = depth < MAX_JSON_DEPTH ? 1 : Number.POSITIVE_INFINITY;
-  if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += minJsonSize(value[i], depth + 1);
+  if (Array.isArray(value)) for (let i = 0; i < value.length && size <= maxSize; i++) size += minJsonSize(value[i], depth + 1, maxSize);
   else if (!isJsonObject(value)) return Number.POSITIVE_INFINITY;
   else
     for (const key in value) {
-      if (size > MAX_ENCODED_BYTES) return Number.POSITIVE_INFINITY;
-      size += key.length + minJsonSize(value[key], depth + 1);
+      if (size > maxSize) return Number.POSITIVE_INFINITY;
+      size += key.length + minJsonSize(value[key], depth + 1, maxSize);
     }
   return size;
 };

@@ -13,7 +13,7 @@ import {
   splitChanges,
   versionOf,
 } from '../encoding/state-format.js';
-import { decodeValue, type EncodedValue, encodeValue, isLossless, NO_HINT, UNSHARED } from '../encoding/values.js';
+import { decodeValue, type EncodedValue, encodeValue, isLossless, MAX_EXPANDED_BYTES, NO_HINT, UNSHARED } from '../encoding/values.js';
 
 const hasKeys = (fields: Fields, expected: readonly string[]): boolean => {
   let count = 0;
@@ -47,6 +47,8 @@ export class LoadedState {
   /** The stored fields that belong to other versions of the class. They are written back unchanged. */
   readonly #hidden: Fields | undefined;
   readonly #changes: FieldChanges = NO_CHANGES;
+  /** A migration may grow a state far beyond its limit. It must still load, so that a method can read or shrink it. */
+  readonly #maxWorkBytes: number | undefined;
 
   /** If `initial` may lack declared fields, pass false for `hidesUndeclared`. */
   constructor(actorClass: RegisteredClass, stored: StoredState | undefined, initial: Fields, hidesUndeclared = true) {
@@ -63,6 +65,7 @@ export class LoadedState {
     this.state = decodeValue(this.encoded) as Fields;
     if (version === this.#version && hasKeys(this.state, this.#declared)) return;
 
+    this.#maxWorkBytes = MAX_EXPANDED_BYTES;
     const { fields: storedFields, changes } = splitChanges(this.state);
     const storedNames = new Set(Object.keys(storedFields));
     const fields = migrate(actorClass, storedFields, version);
@@ -83,9 +86,9 @@ export class LoadedState {
   /** Encodes a state with its declared fields first, so that their order does not count as a change. `changes` covers what was done to the loaded state. */
   encode(state: Fields, changes = NO_HINT): EncodedValue {
     const hint = isLossless(this.encoded) ? NO_HINT : changes;
-    if (hasKeys(state, this.#declared)) return encodeValue('state', state, undefined, hint);
+    if (hasKeys(state, this.#declared)) return encodeValue('state', state, undefined, hint, this.#maxWorkBytes);
     const names = [...this.#declared.filter((field) => Object.hasOwn(state, field)), ...Object.keys(state)];
-    return encodeValue('state', Object.fromEntries(names.map((field) => [field, state[field]])), undefined, hint);
+    return encodeValue('state', Object.fromEntries(names.map((field) => [field, state[field]])), undefined, hint, this.#maxWorkBytes);
   }
 
   /** Returns the stored form of the state that a turn has left. `encoded` is the result of `encode(state)`. */
