@@ -35,6 +35,17 @@ test('a typed array that cannot be stored fails its turn with its path', async (
   await expect(run('key', (state) => void (state.other = Float16Array.of(1)))).rejects.toMatchObject(refusal);
 });
 
+test.each([
+  ['arrays', (inner: unknown) => [inner]],
+  ['objects', (inner: unknown) => ({ inner })],
+  ['maps', (inner: unknown) => new Map([[1, inner]])],
+])('a state of deeply nested %s fails its turn with the limit', async (_, wrap) => {
+  const run = await start();
+  const refusal = { code: 'NOT_PLAIN_DATA', message: expect.stringContaining('more than 1000 levels') };
+  for (const length of [1050, 20_000])
+    await expect(run('key', (state) => void (state.other = Array.from({ length }).reduce(wrap, 1)))).rejects.toMatchObject(refusal);
+});
+
 test('whatever a method does with built-in methods, its actor serves the next call', async () => {
   const run = await start();
   for (const [i, calls] of (await fc.sample(anyBuiltInCalls, { seed: FIRST_SEED, numRuns: byTier(100, 5000) })).entries()) {

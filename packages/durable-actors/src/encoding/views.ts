@@ -5,7 +5,7 @@ import { isPlainObject } from './plain-object.js';
 export const VIEW_TARGET = Symbol('target');
 
 /** Exceeds the depth that the codecs accept, and fits on the stack. */
-const MAX_DEPTH = 1100;
+export const MAX_DEPTH = 1100;
 
 /** Returns the object behind a view, or undefined for any other object. */
 export const targetOf = (object: object): object | undefined => (object as { [VIEW_TARGET]?: object })[VIEW_TARGET];

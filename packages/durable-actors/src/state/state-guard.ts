@@ -3,7 +3,7 @@ import { InheritedMembers } from '@synod/core/internal';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type EncodingHint, minJsonSize } from '../encoding/values.js';
-import { copyWithoutViews, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
+import { copyWithoutViews, MAX_DEPTH, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
 import { type BuiltIn, disableMutators, hasDisabledMutators, isBuiltIn } from './read-only-objects.js';
 
 type Data = Record<PropertyKey, unknown>;
@@ -262,8 +262,9 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   }
 
   /** Hides what the records in an assigned value inherit, as in `(this.state.counts[user] ??= {})[tag] = 1`, where no view is in between. */
-  protectRecords(object: object, which: 'empty' | 'all' = this.isAsync ? 'empty' : 'all', seen = new Set<object>()): void {
-    if (targetOf(object) !== undefined || seen.has(object) || this.#views.get(object) !== undefined) return;
+  protectRecords(object: object, which: 'empty' | 'all' = this.isAsync ? 'empty' : 'all', seen = new Set<object>(), depth = 0): void {
+    // The encoder refuses deeper data, and names its limit.
+    if (depth > MAX_DEPTH || targetOf(object) !== undefined || seen.has(object) || this.#views.get(object) !== undefined) return;
     const prototype: unknown = Object.getPrototypeOf(object);
     if (!isCollection(object) && !Array.isArray(object) && !isPlainObject(object)) return;
     seen.add(object);
@@ -273,7 +274,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
       this.#copyReadOnlyItems(object);
       items = itemsOf(object);
     }
-    for (const item of items) if (isObject(item)) this.protectRecords(item, which, seen);
+    for (const item of items) if (isObject(item)) this.protectRecords(item, which, seen, depth + 1);
     if (prototype !== Object.prototype || (which === 'empty' && items.length > 0)) return;
     if (!Reflect.setPrototypeOf(object, MEMBERS.recordPrototype)) return;
     GUARDS.set(object, this);
