@@ -139,6 +139,11 @@ describe('reads', () => {
     }
   });
 
+  test('a command may mention async and await in a regular expression', () => {
+    const commands = { isKeyword: (_: unknown, word: string) => /^(async|await)$/.test(word) };
+    expect(() => replicated({ initial, commands })).not.toThrow();
+  });
+
   describe('a definition is refused', () => {
     const first = replicated({ initial, commands: { push } });
     const machine = state({ initial, apply: push, read: best });

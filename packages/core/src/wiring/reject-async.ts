@@ -35,8 +35,8 @@ const ASYNC_ADVICE = {
   read: 'it is never awaited, so its caller would get no result. Remove "async", compute the result from the value alone, and do asynchronous work in the caller',
 };
 
-/** Match the keywords, and not properties of the same names. */
-const ASYNC_KEYWORDS = [/(?<![\w$.#])async(?![\w$]|\s*:)/, /(?<![\w$.#])await(?![\w$]|\s*:)/];
+/** Match the keywords by what follows them, and so not properties, variables or alternatives in a regular expression. */
+const ASYNC_KEYWORDS = [/(?<![\w$.#])async(?:\s*[(*]|\s+[\w$])/, /(?<![\w$.#])await(?:\s*[([]|\s+[\w$"])/];
 
 /**
  * Throws `ConfigurationError` (`BAD_STATE_MACHINE`) for an async function, a generator, or a command that contains an `await`, before any
