@@ -54,7 +54,9 @@ export class TransactionScope {
 
   /** True if the running code was started from an open transaction of this client. */
   static isInside(client: object): boolean {
-    return TransactionScope.#innermost()?.client === client;
+    for (let scope = storage.getStore(); scope !== undefined; scope = scope.#outer)
+      if (scope.#isOpen && scope.client === client) return true;
+    return false;
   }
 
   run<T>(work: () => T): T {
