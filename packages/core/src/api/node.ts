@@ -126,7 +126,7 @@ export interface Node {
    * `RefusedError` (`REPAIR_REFUSED`) if this node's state cannot be copied, or with `REPAIR_INCOMPLETE` after 10 s without progress.
    */
   repairOthers(options: RepairOptions): Promise<readonly string[]>;
-  /** @internal Implements `synod upgrade`: switches groups in log format 10 to the newest at once, and resolves with their names. */
+  /** @internal Implements `synod upgrade`: switches groups in log format 11 to the newest at once, and resolves with their names. */
   switchFormat(options?: SwitchFormatOptions): Promise<readonly string[]>;
   /** Stops the node immediately, and completes once all resources are closed. Acknowledged commands are not lost. */
   stop$(): Observable<never>;

@@ -334,7 +334,7 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   ),
   WITNESS_FULL: fullWitnesses,
   PROPOSAL_STALLED: advise(
-    "Heartbeats reach the voting nodes, but this proposal does not, or they cannot store it. Check their disks, and whether the network drops large messages, as after a change of its MTU. With NATS and nodes of 0.13, restore the servers' max_payload and restart the servers.",
+    'Heartbeats reach the voting nodes, but this proposal does not, or they cannot store it. Check their disks, and whether the network drops large messages, as after a change of its MTU.',
   ),
   MEMORY_FULL: fullMemory,
 };
