@@ -32,6 +32,17 @@ const counterGroup = (name = 'counters') => group(name, multiPaxos(), counterAt(
 const transport = () => memoryTransport(new MemoryNetwork());
 const options = { self: 'a', cluster: colocated(['a', 'b', 'c']) };
 
+class Priced {
+  readonly apply: () => number;
+  readonly query = () => 0;
+  readonly snapshot = () => [];
+  readonly restore = () => {};
+
+  constructor(price: number) {
+    this.apply = () => price;
+  }
+}
+
 const never: Quorums = (members) => ({ members, isPhase1: () => true, isPhase2: () => false, fingerprint: 'never' });
 
 const refusal = (compose: () => unknown): { code: string; message: string } => {
@@ -69,6 +80,12 @@ describe('a deployment is refused', () => {
       [transport(), memoryStorage(), group('g', multiPaxos() as never)],
       'MISSING_PART',
       'group g has no state machine: add a part such as stateMachine(() => …) or state({ … })',
+    ],
+    [
+      'with a state machine that has parameters, but neither a binding nor decorators',
+      [transport(), memoryStorage(), group('g', multiPaxos(), stateMachine(Priced))],
+      'MISSING_PART',
+      'bind the class with toResolvedValue',
     ],
     [
       'with two state machines in a group',

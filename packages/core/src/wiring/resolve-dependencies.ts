@@ -4,12 +4,19 @@ import { type Steps, step } from './setup-steps.js';
 
 const ANY_PART = 'a part of the deployment';
 
+/** Returns the advice that Inversify's message lacks, as a suffix of that message. */
+const remedyFor = (message: string): string => {
+  if (/asynchronous/i.test(message)) return '. Async bindings need startNode, and inSingletonScope()';
+  if (message.includes('missing metadata'))
+    return '. Without decorators, bind the class with toResolvedValue, and pass that module or parentContainer(app), also to a client';
+  return '';
+};
+
 /** Converts an error of Inversify, or of a constructor, to a `ConfigurationError`. */
 const unresolvable = (subject: string, thrown: unknown): Error => {
   const cause = errorFrom(thrown);
   if (cause instanceof SynodError) return cause;
-  const remedy = /asynchronous/i.test(cause.message) ? '. Async bindings need startNode, and inSingletonScope()' : '';
-  return new ConfigurationError('MISSING_PART', `${subject} cannot be resolved: ${cause.message}${remedy}`, { cause });
+  return new ConfigurationError('MISSING_PART', `${subject} cannot be resolved: ${cause.message}${remedyFor(cause.message)}`, { cause });
 };
 
 /**

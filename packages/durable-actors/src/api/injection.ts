@@ -46,7 +46,7 @@ export const validateActorClasses = (classes: Iterable<RegisteredClass>, contain
         await container.getAsync(actorClass.type as Newable<DurableActor>, AUTOBIND);
         checkInstantiation(actorClass, container);
       } catch (cause) {
-        const remedy = 'Check its initial state, and that its services are bound; async services must be singletons';
+        const remedy = 'Check its initial state, and that the class and its services are bound; async services must be singletons';
         throw actorClass.definitionError(`cannot be created: ${errorFrom(cause).message}. ${remedy}`, cause);
       }
     }),
