@@ -111,7 +111,8 @@ test.each([
     () => client.add(DATA.repeat(1e6)),
     () => client.add(DATA, DATA as never),
   );
-  expect(log.join('\n')).toContain(MESSAGE);
+  expect(log.join('\n')).toMatch(/TypeError\. .*for a bug/);
+  expect(log.join('\n')).not.toContain(`TypeError: ${MESSAGE}`);
   await check();
 });
 

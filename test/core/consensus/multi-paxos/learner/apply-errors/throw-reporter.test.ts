@@ -32,9 +32,8 @@ test('each distinct bug reaches the events and the log, even among many distinct
   const { client, events, logged } = await start();
   const rejections = Array.from({ length: 300 }, (_, cart) => client.reject(String(cart)));
   await Promise.allSettled([...rejections, client.add('x'), client.add('y'), client.count('x'), client.pay('x')]);
-  const bugs = [/add, 7 bytes.*TypeError.*items/, /count.*TypeError.*items/, /pay.*TypeError.*payment/].map((bug) =>
-    expect.stringMatching(bug),
-  );
+  // The log names only the error's class, because its message may quote user data.
+  const bugs = ['add, 7', 'count, 9', 'pay, 7'].map((command) => expect.stringContaining(`(${command} bytes): TypeError. The command`));
   expect(events.slice(99).map((event) => event.replace(/.*batch /, ''))).toEqual([
     '(reject, 11 bytes): Error.',
     '(add, 7 bytes): TypeError.',

@@ -31,7 +31,7 @@ class ErrorSampler {
 
 /**
  * Reports the commands whose error is their result. Each distinct error becomes an event, and one that indicates a bug is also logged. Bugs
- * have their own limits, so that ordinary rejections cannot hide them. An error's message may quote user data, so only the log has it.
+ * have their own limits, so that ordinary rejections cannot hide them. An error's message may quote user data, so only the caller gets it.
  */
 export class ThrowReporter {
   readonly #rejectionEvents = new ErrorSampler(EVENT_INTERVAL_MS);
@@ -60,7 +60,7 @@ export class ThrowReporter {
       if (isEmitted) emitEvent(effects, { event: 'command threw', reason: `${threw} ${nameOfThrown(cause)}` });
       if (isLogged)
         context.logger.warn(
-          `${threw} ${thrown} The command has no effect, and its caller gets the error. Check the command for a bug${bugLocationOf(cause)}`,
+          `${threw} ${nameOfThrown(cause)} The command has no effect, and its caller gets the error. Check the command for a bug${bugLocationOf(cause)}`,
         );
     }
   }
