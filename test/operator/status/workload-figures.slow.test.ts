@@ -1,4 +1,5 @@
 import { group, multiPaxos, state } from '@synod/core';
+import type { ClosedNodeStatus } from '@synod/core/internal';
 import { expect, test } from 'vitest';
 import { NODE_FIGURES } from '../../../packages/operator/src/status/workload-figures.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
@@ -14,5 +15,5 @@ test('equal replicas report the size of their data, although only the restarted 
   cluster.run(3000);
   const statuses = ['a', 'c'].map((id) => cluster.node(id).status());
   expect(statuses.map(({ groups }) => Number(groups.texts?.snapshot) > 0)).toEqual([false, true]);
-  expect(statuses.map((status) => Math.round(Number(NODE_FIGURES.dataBytes(status)) / 10_000))).toEqual([10, 10]);
+  expect(statuses.map((status) => Math.round(Number(NODE_FIGURES.dataBytes(status as ClosedNodeStatus)) / 10_000))).toEqual([10, 10]);
 });

@@ -1,4 +1,5 @@
 import type { Durations, Node } from '@synod/core';
+import type { ClosedNodeStatus } from '@synod/core/internal';
 import { mergeHistograms, quantile } from './quantiles.js';
 import { NODE_FIGURES } from './workload-figures.js';
 
@@ -88,7 +89,7 @@ export class MetricsHistory {
       sync: at('sync', 0.5),
       slowSync: at('sync', 0.99),
       memory: process.memoryUsage.rss(),
-      data: this.figures.dataBytes(this.node.status()) ?? null,
+      data: this.figures.dataBytes(this.node.status() as ClosedNodeStatus) ?? null,
     };
     this.#samples = [...this.#samples, ...Array.from({ length: missed }, () => MISSED_SAMPLE), point].slice(-MAX_SAMPLES);
   }

@@ -1,4 +1,4 @@
-import type { Measures, NodeStatus } from '@synod/core';
+import type { Measures } from '@synod/core';
 import type { ClosedNodeStatus } from '@synod/core/internal';
 
 /** The source of the live page's throughput and data size. A program that knows them better than its node supplies its own. */
@@ -8,7 +8,7 @@ export interface WorkloadFigures {
   /** Returns the number of commands of this node's callers that have completed since it started, by group. */
   readonly completedCommands: (measures: Measures) => Readonly<Record<string, number>>;
   /** Returns the size of this node's replicas, or undefined if it is unknown. */
-  readonly dataBytes: (status: NodeStatus) => number | undefined;
+  readonly dataBytes: (status: ClosedNodeStatus) => number | undefined;
 }
 
 export const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): readonly [string, number][] =>
@@ -18,7 +18,7 @@ export const NODE_FIGURES: WorkloadFigures = {
   counted: 'replicated commands, without reads',
   completedCommands: (measures) => Object.fromEntries(sumsOf(measures, 'commands.done')),
   dataBytes: (status) => {
-    const sizes = Object.values((status as ClosedNodeStatus).groups).flatMap((group) => group['synod:dataBytes'] ?? []);
+    const sizes = Object.values(status.groups).flatMap((group) => group['synod:dataBytes'] ?? []);
     return sizes.length === 0 ? undefined : sizes.reduce((sum, bytes) => sum + bytes);
   },
 };
