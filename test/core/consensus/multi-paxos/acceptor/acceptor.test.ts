@@ -127,20 +127,6 @@ describe('an acceptor', () => {
     expect(acceptor.gauges).toMatchObject({ votes: 0, retainedBytes: 0 });
   });
 
-  test('cuts a long promise into chunks that together hold every vote', () => {
-    const acceptor = new AcceptorBench('a1');
-    const large = Array.from({ length: 10 }, (_, i) => String.fromCharCode(97 + i).repeat(100));
-    for (const [slot, value] of large.entries()) {
-      const entry = { ...entryOf(value.charAt(0)), payload: new Uint8Array(100_000).fill(slot) };
-      acceptor.receive({ kind: 'accept', ballot: ballotOf('1.A'), first: slot, entries: [entry], commit: 0, truncate: 0 });
-    }
-    const chunks = promised(acceptor.prepare('2.B', 0));
-    expect(chunks.length).toBeGreaterThan(2);
-    expect(chunks.map(({ chunk }) => chunk)).toEqual(chunks.map((_, i) => i));
-    for (const one of chunks) expect(one.chunks).toBe(chunks.length);
-    expect(chunks.flatMap(({ votes }) => votes.map(({ slot }) => slot))).toEqual(large.map((_, slot) => slot));
-  });
-
   test('ignores an implausibly high round, so that one bad message cannot exhaust the rounds', () => {
     const acceptor = new AcceptorBench('a1');
     const leap = `${2 ** 40}.Z`;

@@ -20,7 +20,7 @@ const withVotes = (bytes?: number): AcceptorBench => {
   return acceptor;
 };
 
-const request = (acceptor: AcceptorBench, chunk?: number): Promise1b[] =>
+const request = (acceptor: AcceptorBench, chunk: number): Promise1b[] =>
   promised(acceptor.receive({ kind: 'prepare', ballot: BALLOT, nonce: NONCE, from: FROM, chunk }, addressOf('B', 'leader')));
 const slotsOf = (chunks: readonly Promise1b[]): number[] => chunks.flatMap(({ votes }) => votes.map(({ slot }) => slot));
 
@@ -33,12 +33,6 @@ describe('a large promise', () => {
     expect(windows.map((window) => window.at(0)?.windowEnd)).toEqual([12, 21, undefined]);
     expect(slotsOf(windows.flat())).toEqual(SLOTS);
     expect(new Set(windows.flat().map(({ incarnation }) => incarnation)).size).toBe(1);
-  });
-
-  test('is sent whole to a candidate that names no chunk', () => {
-    const chunks = request(withVotes());
-    expect(slotsOf(chunks)).toEqual(SLOTS);
-    expect(chunks.map(({ chunk, chunks, windowEnd }) => [chunk, chunks, windowEnd])).toEqual(chunks.map((_, i) => [i, 20, undefined]));
   });
 
   test('does not combine with the chunks of a later one, which splits the votes differently', () => {

@@ -33,7 +33,7 @@ export class PromiseSnapshot {
     chunks: readonly (readonly Vote[])[],
   ) {
     const sizes = chunks.map(sizeOfVotes);
-    const isWindowed = prepare.chunk !== undefined && sizes.reduce((sum, size) => sum + size) > MAX_UNANNOUNCED_BYTES;
+    const isWindowed = sizes.reduce((sum, size) => sum + size) > MAX_UNANNOUNCED_BYTES;
     // The first chunk of a large promise is empty. It only announces the next, so repeating it costs nothing.
     this.#chunks = isWindowed ? [[], ...chunks] : chunks;
     this.#sizes = isWindowed ? [0, ...sizes] : undefined;
@@ -43,10 +43,10 @@ export class PromiseSnapshot {
     return this.#sizes !== undefined;
   }
 
-  /** Returns the reply to a `Prepare` that names the chunk `first`, or that names none. */
-  replyTo(first: number | undefined): readonly Promise1b[] {
+  /** Returns the reply to a `Prepare` that names the chunk `first`. */
+  replyTo(first = 0): readonly Promise1b[] {
     const sizes = this.#sizes;
-    if (sizes === undefined || first === undefined) return this.#chunks.map((_, chunk) => this.#message(chunk));
+    if (sizes === undefined) return this.#chunks.map((_, chunk) => this.#message(chunk));
     let windowEnd = first === 0 ? 1 : first;
     if (first > 0) for (let bytes = 0; windowEnd < sizes.length && bytes < WINDOW_BYTES;) bytes += sizes[windowEnd++] as number;
     const window: Promise1b[] = [];
