@@ -487,6 +487,17 @@ test('messages lost with a connection are reported only while the connection is 
   expect(foundIn(answer('a', { warnings, peers }), answer('b'), answer('c', { lately })).map(({ code }) => code)).not.toContain('DROPPED');
 });
 
+test('nodes that wait to switch a legacy log are reported as that, and not as a lost quorum', () => {
+  const legacyLogWait = { groups: ['counters'], formats: [10], nodes: ['c'], reason: 'waiting for c', advice: 'Start every member' };
+  const waiting = { legacyLogWait, notReady: 'waiting for c', groups: { counters: { roles: ['acceptor'], obstacle: 'waiting for c' } } };
+  const view = viewOf([answer('a', waiting), answer('b', waiting)]);
+  const findings = findingsOf(view);
+  expect(findings).toMatchObject([{ code: 'LEGACY_LOG_FORMAT', nodes: ['a', 'b'], advice: 'Start every member.' }]);
+  const text = statusText(view, findings).join('\n');
+  expect(text).toMatch(/counters .* unavailable \(waits to switch the log format\)/);
+  expect(text).not.toContain('no quorum');
+});
+
 test('nodes of a release before 0.14 are named, with the ways to upgrade them', () => {
   const found = foundIn(answer('a'), answer('b', { version: '0.13.0+20261222T1430.ab12cd3' }), answer('c', { version: '0.9.0' }));
   expect(found).toMatchObject([

@@ -1,6 +1,7 @@
 import { hasProblems } from '../diagnosis/diagnosis.js';
 import { failingJobsOf, failureText } from '../diagnosis/failing-jobs.js';
 import type { Finding } from '../diagnosis/finding.js';
+import { LEGACY_LOG_LABEL } from '../diagnosis/legacy-logs.js';
 import { writeTurnOf } from '../diagnosis/long-write-locks.js';
 import { switchLines } from '../diagnosis/protocol-switch.js';
 import { bytesText, CAUSE_LABELS, counted, countText, formatList, groupsText, msText, table } from '../text/format.js';
@@ -94,7 +95,9 @@ const outageText = (group: GroupView, view: ClusterView): string | undefined => 
   if (cause === undefined && group.quorumUnconfirmed) return 'quorum unconfirmed';
   if (cause === undefined) return clientsRefusedBy(group).length > 0 ? `not all writes (${CAUSE_LABELS.MEMORY_FULL})` : undefined;
   const where = isGroupWide(group, view) ? '' : ` at ${formatList([...group.reports.keys()])}`;
-  return `${reads ? 'reads only' : 'unavailable'}${where} (${CAUSE_LABELS[cause] ?? cause})`;
+  const isWaiting = cause === 'NO_QUORUM' && view.nodes.some(({ status }) => status?.legacyLogWait !== undefined);
+  const label = isWaiting ? LEGACY_LOG_LABEL : (CAUSE_LABELS[cause] ?? cause);
+  return `${reads ? 'reads only' : 'unavailable'}${where} (${label})`;
 };
 
 const groupsSummary = (view: ClusterView): readonly string[] => {

@@ -18,7 +18,7 @@ const REPORT_TTL_MS = 5000;
 const POLLS_UNTIL_WARNING = 8;
 
 const ADVICE =
-  'Start every member with this release. Until then, this node leaves its data unchanged, and can return to its previous release. If a member is lost for good, remove it under that release, or restore a backup (docs/releases/upgrading.md)';
+  'Start every member with this release. Until then, this node leaves its data unchanged, and can return to its previous release if that is 0.3 or later. If a member is lost for good, remove it under that release, or restore a backup (docs/releases/upgrading.md)';
 
 /** The part of `NodeRuntime` that the gate needs. */
 interface WaitingNode {
