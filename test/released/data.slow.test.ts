@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import * as coordination from '@synod/coordination';
@@ -53,6 +54,46 @@ test.each(archives)('the data set "%s" that release %s wrote is complete and wri
   // Data that only later releases can store are ignored.
   expect(await dataSet.read(CURRENT, data)).toMatchObject(expected);
 });
+
+/**
+ * Returns digests of the files below `data`, and of each role's checkpoint. A storage that opens rewrites `LOCK` and `CONTENTS`, and deletes
+ * the unfinished and superseded checkpoint files that a crash has left.
+ */
+const digestsOf = async (data: string): Promise<Record<string, string>> => {
+  const digests: Record<string, string> = {};
+  for (const entry of await readdir(data, { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile() || /^(LOCK$|CONTENTS$|checkpoint-)/.test(entry.name)) continue;
+    const path = join(entry.parentPath, entry.name);
+    digests[relative(data, path)] = hash('sha256', await readFile(path));
+  }
+  for (const node of ['a', 'b']) {
+    const { roles } = await firstValueFrom(from(storageFile.fileCopy({ directory: join(data, node) }).read()));
+    for (const [role, { checkpoint = [] }] of roles) digests[`${node}: ${role}`] = hash('sha256', Buffer.concat([...checkpoint]));
+  }
+  return digests;
+};
+
+test.each(['file', 'sqlite', 'actors-on-disk', 'named-writes-encrypted'])(
+  'nodes that wait for a member leave the data set "%s" of release 0.13.0 unchanged',
+  async (name) => {
+    const data = await extract(name, '0.13.0');
+    const before = await digestsOf(data);
+    const starts: Promise<core.RunningNode>[] = [];
+    const startAllButC = async (...args: Parameters<typeof core.startNode>): Promise<core.RunningNode> => {
+      if (args[0].self !== 'c') {
+        const start = core.startNode(...args);
+        starts.push(start);
+        return start;
+      }
+      const nodes = await Promise.all(starts);
+      await expect.poll(() => nodes.map((node) => node.status().legacyLogWait?.nodes)).toEqual([['c'], ['c']]);
+      throw new Error('c stays down');
+    };
+    const packages = { ...CURRENT, core: { ...core, startNode: startAllButC } };
+    await expect(DATA_SETS[name]!.read(packages, data)).rejects.toThrow('c stays down');
+    expect(await digestsOf(data)).toEqual(before);
+  },
+);
 
 test.each(archives.filter(([name]) => name === 'learned'))(
   'in the data set "%s" of release %s, the checkpoint of each acceptor has learned entries',

@@ -186,6 +186,27 @@ test('startNode resolves while the node waits, and worker threads start afterwar
   expect(formatsOf(cluster.run(1000))).toEqual([11, 11, 11]);
 });
 
+test.each([7, 10])('a client loses no command that a leader of an older release executes in format %i', async (format) => {
+  const list = replicated({
+    name: 'list',
+    initial: { items: [] as unknown[] },
+    commands: { push: (value, item: unknown) => value.items.push(item) },
+    reads: { all: (value) => [...value.items] },
+  });
+  writeLegacyFormat(format);
+  const cluster = new VirtualCluster({ parts: [list] }).startAll();
+  const client = cluster.start('client').of(list);
+  const set = new Set([1]);
+  const calls = [client.push('plain'), client.push('keyed', { idempotencyKey: 'key' }), client.push(set)];
+  const refused = { status: 'rejected', reason: { name: 'RefusedError', code: 'COMMAND_REFUSED' } };
+  const done = { status: 'fulfilled' };
+  expect(await cluster.settle(Promise.allSettled(calls))).toMatchObject([done, refused, format < 8 ? refused : done]);
+  cluster.crash(...ALL);
+  endLegacyFormat();
+  cluster.startAll();
+  expect(await cluster.settle(client.all())).toEqual(format < 8 ? ['plain'] : ['plain', set]);
+});
+
 test('the option format refuses an old format', () => {
   expect(() => new VirtualCluster({ parts: [counterUnder(multiPaxos({ format: 10 }))] }).start('a')).toThrow('serves formats 11 to 12');
 });
