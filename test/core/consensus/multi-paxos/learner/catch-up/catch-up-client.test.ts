@@ -269,6 +269,25 @@ describe('a catch-up client', () => {
     return bench;
   };
 
+  test.each([
+    { lastBytes: 3, maxTransfers: 64 },
+    { lastBytes: 300_000, maxTransfers: 8 },
+  ])('lets $maxTransfers groups copy at once after a snapshot of $lastBytes bytes', ({ lastBytes, maxTransfers }) => {
+    const { link } = installedClient(lastBytes).client.fetcher;
+    let transfers = 0;
+    while (link.hasRoomForTransfer(0)) link.renewTransfer(`group-${transfers++}`, 0);
+    expect(transfers).toBe(maxTransfers);
+  });
+
+  test('asks the other peers for the entries that it prefers, while other groups use up the link', () => {
+    const { t, client } = installedClient();
+    t.now = 30_000;
+    for (let i = 0; i < 64; i++) client.fetcher.link.renewTransfer(`group-${i}`, t.now);
+    client.onSnapshotOffer(90, B, true);
+    t.clear();
+    expect(t.fire('catchUp').take('synod:catchUpRequest')).toMatchObject([{ next: 9 }]);
+  });
+
   test("reports at once that it copies from its donor's first response until it gives up", () => {
     const bench = clientOf(9);
     const { t, client } = bench;

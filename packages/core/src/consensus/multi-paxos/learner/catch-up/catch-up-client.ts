@@ -372,8 +372,10 @@ export class CatchUpClient {
     if (next <= this.replica.next || this.fetcher.isActive) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
     if (this.#source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
-    this.#awaitsLink = !this.fetcher.link.hasRoomForTransfer(this.context.now());
-    if (!this.#delaysOffer(prefersEntries) && !this.#awaitsLink && mayReplaceState()) return this.fetchSnapshotFrom(node, next);
+    // Another peer may still have the entries, which need no room for a transfer.
+    const isDelayed = this.#delaysOffer(prefersEntries);
+    this.#awaitsLink = !isDelayed && !this.fetcher.link.hasRoomForTransfer(this.context.now());
+    if (!isDelayed && !this.#awaitsLink && mayReplaceState()) return this.fetchSnapshotFrom(node, next);
     this.learnCommit(next);
     this.requestSoon();
   }

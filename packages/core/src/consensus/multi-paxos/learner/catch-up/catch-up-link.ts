@@ -2,8 +2,6 @@ import { LossDetector, slowestTransferMs } from '../../shared/loss-detector.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import { LINK_WINDOW_BYTES } from './snapshot-transfer.js';
 
-/** Max number of groups that fetch a snapshot at once to catch up. Each needs room for a fragment in the window. */
-const MAX_TRANSFERS = LINK_WINDOW_BYTES / MESSAGE_CHUNK_BYTES;
 /** Time in ms after which a transfer that has not been renewed no longer counts, because its group has stopped. */
 const TRANSFER_TTL_MS = 30_000;
 
@@ -29,6 +27,8 @@ export class CatchUpLink {
   /** When each group that fetches a snapshot has last renewed its share. */
   readonly #transfers = new Map<string, number>();
   readonly #peers = new Map<string, PeerLink>();
+  /** The room in the window that a transfer needs: a fragment, or less if the last snapshot was smaller. */
+  #transferBytes = MESSAGE_CHUNK_BYTES;
 
   /** The part of the window in bytes that each transfer may use. */
   get windowBytes(): number {
@@ -37,11 +37,15 @@ export class CatchUpLink {
 
   hasRoomForTransfer(now: number): boolean {
     for (const [group, at] of this.#transfers) if (now - at >= TRANSFER_TTL_MS) this.#transfers.delete(group);
-    return this.#transfers.size < MAX_TRANSFERS;
+    return (this.#transfers.size + 1) * this.#transferBytes <= LINK_WINDOW_BYTES;
   }
 
   renewTransfer(group: string, now: number): void {
     this.#transfers.set(group, now);
+  }
+
+  onSnapshotFetched(bytes: number): void {
+    this.#transferBytes = Math.max(MIN_TRACKED_BYTES, Math.min(bytes, MESSAGE_CHUNK_BYTES));
   }
 
   endTransfer(group: string): void {

@@ -176,6 +176,7 @@ export class SnapshotFetcher {
       accepted = following;
     }
     this.completed = { bytes: receiver.bytes, donorTimeoutMs: donorTimeoutMsOf(transfer) };
+    this.link.onSnapshotFetched(receiver.bytes);
     this.#endTransfer();
     return receiver.into;
   }
