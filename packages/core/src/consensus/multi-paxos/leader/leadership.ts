@@ -465,7 +465,7 @@ export class Leadership {
     // Spec rule "suspend: the leader repeats phase 1 before its next command"
     if (activeLeader.logTime.hasMissedSuspend) return void this.stepDown('its machine was suspended');
     const { learners, changes } = this.peers;
-    const delayMs = this.context.shared?.(LinkDelays).outgoingMs(this.context.now()) ?? 0;
+    const delayMs = this.#timer.linkAllowanceMs(this.context.shared?.(LinkDelays).outgoingMs(this.context.now()) ?? 0);
     const silent = activeLeader.onHeartbeatTimer(this.#timer.timeoutMs + delayMs, this.overrides.phase2 === undefined);
     if (silent !== undefined) {
       // Increase the election timeout before stepping down, because the silent acceptors may only be slow.

@@ -1,5 +1,3 @@
-/** The max delay in ms that a peer may announce. It bounds the time for which a dead leader goes unnoticed. */
-const MAX_DELAY_MS = 30_000;
 /** A delay is forgotten if it has not been renewed for this multiple of itself. */
 const TTL_FACTOR = 2;
 
@@ -33,7 +31,7 @@ export class LinkDelays {
   }
 
   setIncoming(node: string, ms: number, now: number): void {
-    record(this.#incoming, node, Math.min(ms, MAX_DELAY_MS), now);
+    record(this.#incoming, node, ms, now);
   }
 
   incomingMs(node: string, now: number): number {

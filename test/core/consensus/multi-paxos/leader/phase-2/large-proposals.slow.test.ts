@@ -8,9 +8,9 @@ const counterNamed = (name: string) =>
   replicated({ name, initial: { count: 0 }, commands: { add: (value, _: Uint8Array) => ++value.count }, reads: {} });
 const [files, other] = [counterNamed('files'), counterNamed('other')];
 
-/** Starts two groups that a leads, and the client web. `elections` lists all later leaders. */
-const started = async () => {
-  const cluster = new VirtualCluster({ parts: [files, other], network: { ...calm, delay: always(5) } }).startAll().startAll(['web']);
+/** Starts groups that a leads, and the client web. `elections` lists all later leaders. */
+const started = async (parts = [files, other]) => {
+  const cluster = new VirtualCluster({ parts, network: { ...calm, delay: always(5) } }).startAll().startAll(['web']);
   for (const id of ['b', 'c'])
     await cluster.settle(
       cluster
@@ -59,4 +59,18 @@ test('on fast links, a leader that is cut off during a large write is replaced a
   cluster.run(6).isolate('a');
   cluster.run(1000);
   expect([cluster.node('b').status().groups.files?.leader, elections.length > 0]).toEqual([expect.stringMatching(/^[bc]$/), true]);
+});
+
+test('large writes of many groups delay neither the election nor the step-down beyond election.max, on which settledIn relies', async () => {
+  const names = ['w', 'x', 'y', 'z'];
+  const groups = names.map(counterNamed);
+  const { cluster } = await started(groups);
+  const clients = groups.map((each) => cluster.node('a').of(each));
+  for (const client of clients) await cluster.settle(client.add(new Uint8Array(1)));
+  for (const client of clients) void client.add(MEGABYTE).catch(() => {});
+  cluster.run(7).isolate('a');
+  cluster.run(6500);
+  const leadersOn = (id: string) => names.map((name) => cluster.node(id).status().groups[name]?.leader);
+  expect(leadersOn('a')).not.toContain('a');
+  expect(leadersOn('b')).toEqual(groups.map(() => expect.stringMatching(/^[bc]$/)));
 });

@@ -52,6 +52,11 @@ export class ElectionTimer {
     return this.timeout.time + this.#lag;
   }
 
+  /** Returns the part of a link's delay that may extend the timeout. `settledIn` relies on a total of at most `election.max`. */
+  linkAllowanceMs(delayMs: number): number {
+    return Math.max(0, Math.min(delayMs, this.options.election.max - this.timeout.time));
+  }
+
   /** The first delay is about two heartbeats. An existing leader makes contact within that time, so this node need not campaign. */
   startAtBoot(): void {
     // Delay the campaign by this node's rank among the preferred leaders. Otherwise the node that starts last would win, because it is the

@@ -15,7 +15,7 @@ export class LargeProposals {
   readonly #open = new Map<number, { readonly bytes: number; readonly sentAt: number }>();
   readonly #speed = new LinkSpeed();
 
-  constructor(private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement' | 'ballot'>) {}
+  constructor(private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'options' | 'placement' | 'ballot'>) {}
 
   /** Call before an Accept is sent. */
   announce(first: number, entries: readonly Entry[], commit: number): void {
@@ -33,7 +33,7 @@ export class LargeProposals {
   /** Call when the commit index has advanced, and with each heartbeat. */
   update(commit: number): void {
     if (this.#open.size === 0) return;
-    const { context } = this.leader;
+    const { context, options } = this.leader;
     const now = context.now();
     let maxBytes = 0;
     for (const [slot, { bytes, sentAt }] of this.#open)
@@ -42,7 +42,7 @@ export class LargeProposals {
         this.#speed.onAnswered(bytes, now - sentAt);
         this.#open.delete(slot);
       }
-    this.allowanceMs = this.#speed.allowanceMs(maxBytes);
+    this.allowanceMs = Math.min(this.#speed.allowanceMs(maxBytes), Math.ceil(options.election.max));
     context.shared?.(LinkDelays).setOutgoing(context.self.group, this.allowanceMs, now);
   }
 }
