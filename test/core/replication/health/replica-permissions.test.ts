@@ -35,6 +35,7 @@ const permissionsWhile = (conditions: readonly ReplicaCondition[], evidence = co
 const CASES: readonly [conditions: ReplicaCondition[], allowed: string][] = [
   [[], 'execute snapshot donate replace'],
   [['stopped'], 'snapshot donate'],
+  [['finalSnapshotRequested'], 'execute snapshot donate replace'],
   [['dormant'], 'snapshot donate replace'],
   [['awaitingCopy'], 'snapshot donate replace'],
   [['awaitingConfirmation'], 'snapshot donate replace'],
@@ -51,7 +52,8 @@ const CASES: readonly [conditions: ReplicaCondition[], allowed: string][] = [
   [['unsaved'], 'execute snapshot donate'],
   [['disputed'], 'execute donate replace'],
   [['disputed', 'copyNotDurable'], 'execute snapshot donate replace'],
-  [['disputed', 'stopped'], 'snapshot donate'],
+  [['disputed', 'stopped'], 'donate'],
+  [['disputed', 'stopped', 'finalSnapshotRequested'], 'snapshot donate'],
   [['verifyingReplay'], 'execute donate replace'],
   [['verifyingReplay', 'stopped'], 'snapshot donate'],
   [['wrong', 'copyNotDurable', 'stopped'], ''],

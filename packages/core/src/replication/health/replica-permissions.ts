@@ -9,6 +9,7 @@ type OwnCondition = 'blocked' | 'outdated' | 'distrusted' | 'wrong' | 'lostState
 /** The conditions that only the replica's role knows. */
 export type RoleCondition =
   | 'stopped'
+  | 'finalSnapshotRequested'
   | 'dormant'
   | 'awaitingCopy'
   | 'awaitingConfirmation'
@@ -30,6 +31,8 @@ type Permission = boolean | readonly ReplicaCondition[];
 export const PERMISSIONS: Readonly<Record<ReplicaCondition, Readonly<Record<ReplicaAction, Permission>>>> = {
   /** The node is stopping, and has begun or abandoned its final snapshot. */
   stopped: { execute: false, snapshot: true, donate: true, replace: false },
+  /** The stopping node has requested its final snapshot, of a state that was not in dispute then. */
+  finalSnapshotRequested: { execute: true, snapshot: true, donate: true, replace: true },
   /** The node is no member, and no longer follows the log. */
   dormant: { execute: false, snapshot: true, donate: true, replace: true },
   /** A defective state has paused, so that the copy which it receives is not older than itself. */
@@ -56,7 +59,7 @@ export const PERMISSIONS: Readonly<Record<ReplicaCondition, Readonly<Record<Repl
   defective: { execute: true, snapshot: true, donate: false, replace: true },
 
   /** The state may still turn out to be wrong, so the previous snapshot must stay. */
-  disputed: { execute: true, snapshot: ['unsavable', 'copyNotDurable', 'stopped'], donate: true, replace: true },
+  disputed: { execute: true, snapshot: ['unsavable', 'copyNotDurable', 'finalSnapshotRequested'], donate: true, replace: true },
   /** The state is in a round of confirmation in which this replica may not vote yet. */
   aheadOfOwnVote: { execute: true, snapshot: true, donate: false, replace: true },
   /** A replay has not passed the last stored digest, which may still reveal a divergence. */

@@ -58,15 +58,18 @@ describe('a learner that replays the log after a restart', () => {
 });
 
 test.each([
-  ['is not written', false, false, 0],
-  ['is written if the state was installed and is not durable yet', true, false, 1],
-  ['is written if it is the final one and has been requested', false, true, 1],
-])('a due snapshot of a disputed state %s', (_, isInstalled, isFrozen, writes) => {
+  ['is not written', false, 'running', 0],
+  ['is written if the state was installed and is not durable yet', true, 'running', 1],
+  ['is written if it is the final one and has been requested', false, 'writing', 1],
+  ['is not written after the final one was abandoned', false, 'abandoned', 0],
+])('a due snapshot of a disputed state %s', (_, isInstalled, phase, writes) => {
+  const isFrozen = phase !== 'running';
   const snapshots = { next: 0, onStateInstalled: () => {}, writeIfDue: vi.fn() };
   const replica = Object.defineProperty(replicaOf(), 'next', { value: 4 });
   const permissions = permissionsOf(replica, {
     disputed: () => true,
     stopped: () => isFrozen,
+    finalSnapshotRequested: () => phase === 'writing',
     copyNotDurable: () => scheduler.isInstallUnsaved,
   });
   const parts = { permissions, snapshots, repair: { checkDamage: () => false }, catchUp: { behind: 0 } };

@@ -44,6 +44,10 @@ export class ShutdownSnapshot {
     return this.#phase !== 'running';
   }
 
+  get isRequested(): boolean {
+    return this.#phase === 'writing';
+  }
+
   /** True once the stopping learner must execute no more entries, because its final snapshot was requested or abandoned. */
   get isFrozen(): boolean {
     return this.#phase === 'writing' || this.#phase === 'abandoned';
