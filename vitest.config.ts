@@ -31,13 +31,14 @@ const SIMULATED = [
   '{redis-store/store,redis-store/unordered,storage-file/log}/**/*',
 ].map((pattern) => `test/${pattern}.slow.test.ts`);
 const E2E = 'test/**/*.e2e.test.ts';
-/** Packaging, deployments, the website and third-party clients. `npm run test:release` runs them, and CI keeps a short test of each. */
+/** Packaging, deployments, the website, the benchmarks and third-party clients. `npm run test:release` runs them. */
 const RELEASE = [
   'packaging/{installing,node-versions,package-managers,prepare,publish}',
   'deploy/{chart,chart-values,image,processes,kubernetes/**/*}',
   'operator/monitoring/alerts',
   'platforms/*',
   'docs/website',
+  'bench/bench',
   'redis-store/{bee-queue,recipes,sentinel-clients}',
   'sqlite/adapters/versions',
   'examples/{hosted-redis,job-queue,outbox,postgres-storage}',
