@@ -74,9 +74,12 @@ describe('a blocked worker', () => {
     worker.block();
     for (let i = 0; i < 60; i++) await cluster.settle(a.of(counter).submit(new Uint8Array(900_000)));
     expect(b.status().counters['messages.dropped']).toBeGreaterThan(0);
+    // The entries that the worker fetches once it continues must not count.
+    const reconnect = cluster.isolate('b');
     worker.unblock();
     cluster.run(0.01);
     expect(worker.receivedBytes).toBeLessThan(34 * 1024 * 1024);
+    reconnect();
     expect(await cluster.settle(b.of(counter).query(null, { deadline: 30_000 }))).toBe(61);
   });
 
