@@ -31,18 +31,21 @@ const SIMULATED = [
   '{redis-store/store,redis-store/unordered,storage-file/log}/**/*',
 ].map((pattern) => `test/${pattern}.slow.test.ts`);
 const E2E = 'test/**/*.e2e.test.ts';
-/** Packaging, deployments, the website, the benchmarks and third-party clients. `npm run test:release` runs them. */
+/** `npm run test:release` runs these files. CI keeps a shorter test of each kind. */
 const RELEASE = [
+  // Packaging, the website, and the programs of the last release.
   'packaging/{installing,node-versions,package-managers,prepare,publish}',
+  '{platforms/*,docs/website,released/comparison/*}',
+  // Deployments and their monitoring.
   'deploy/{chart,chart-values,image,processes,kubernetes/**/*}',
-  'operator/monitoring/alerts',
-  'platforms/*',
-  'docs/website',
-  'bench/bench',
-  'redis-store/{bee-queue,recipes,sentinel-clients}',
+  '{matrix/secured-transports,operator/monitoring/alerts,operator/outages/outages}',
+  // Third-party clients and servers.
+  'redis-store/{bee-queue,recipes,sentinel-clients,transfer/transfer-cli}',
   'sqlite/adapters/versions',
   'examples/{hosted-redis,job-queue,outbox,postgres-storage}',
-  'released/comparison/*',
+  // The command lines of the demo, the benchmarks and the simulator.
+  '{examples/demo,examples/simulation,bench/bench}',
+  'simulation/{command,explore-command,soak}',
 ].map((pattern) => `test/${pattern}.e2e.test.ts`);
 const GENERATED = ['**/node_modules/**', '**/dist/**'];
 const MINUTE_MS = 60_000;
