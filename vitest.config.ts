@@ -39,13 +39,15 @@ const RELEASE = [
   // Deployments and their monitoring.
   'deploy/{chart,chart-values,image,processes,kubernetes/**/*}',
   '{matrix/secured-transports,operator/monitoring/alerts,operator/outages/outages}',
+  '{run/swap-transport,redis-store/changing-members,redis-store/recovery/restore}',
+  '{examples/protocol-switch,sqlite/bookings-example,browser/chat}',
   // Third-party clients and servers.
   'redis-store/{bee-queue,recipes,sentinel-clients,transfer/transfer-cli}',
   'sqlite/adapters/versions',
-  'examples/{hosted-redis,job-queue,outbox,postgres-storage}',
+  'examples/{hosted-redis,job-queue,outbox,postgres-storage,redis-transport}',
   // The command lines of the demo, the benchmarks and the simulator.
   '{examples/demo,examples/simulation,bench/bench}',
-  'simulation/{command,explore-command,soak}',
+  'simulation/{command,explore-command,soak,trial-runner}',
 ].map((pattern) => `test/${pattern}.e2e.test.ts`);
 const GENERATED = ['**/node_modules/**', '**/dist/**'];
 const MINUTE_MS = 60_000;
