@@ -39,7 +39,8 @@ const RELEASE = [
   // Deployments and their monitoring.
   'deploy/{chart,chart-values,image,processes,kubernetes/**/*}',
   '{matrix/secured-transports,operator/monitoring/alerts,operator/outages/outages}',
-  '{run/swap-transport,redis-store/changing-members,redis-store/recovery/restore}',
+  'run/{full-memory,lost-leader,roles,secret,swap-transport}',
+  'redis-store/{changing-members,environment,recovery/restore,start}',
   '{examples/protocol-switch,sqlite/bookings-example,browser/chat}',
   // Third-party clients and servers.
   'redis-store/{bee-queue,recipes,sentinel-clients,transfer/transfer-cli}',
