@@ -26,8 +26,8 @@ const START = `
   import { colocated, memoryStorage, memoryTransport, MemoryNetwork, startNode } from '@synod/core';
   await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage());`;
 
-/** The first is the oldest major version on which 0.13 runs. */
-test.each(['20', '26.0.0'])('on Node %s, a node refuses to start, and names the step', async (version) => {
+/** Node.js 20 lacks `Iterator`, and fails while it loads the package. */
+test.each(['22.24.0', '24.24.1', '26.0.0'])('on Node %s, a node refuses to start, and names the step', async (version) => {
   // The hooks that the tests preload need a newer version.
   const options = { cwd: TESTS, env: {} };
   await expect(run(nodeExecutable(version), ['--input-type=module', '--eval', START], options)).rejects.toMatchObject({
