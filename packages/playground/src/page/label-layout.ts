@@ -4,7 +4,7 @@ export interface LabeledItem {
   readonly id: string;
   readonly at: Point;
   readonly text: string;
-  /** What remains of the text if space is short. Default: its first words. */
+  /** The shortened text, for a label with little space. Default: its first words. */
   readonly brief?: string | undefined;
 }
 

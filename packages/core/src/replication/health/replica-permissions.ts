@@ -27,7 +27,7 @@ export type ReplicaCondition = OwnCondition | RoleCondition;
 /** A condition allows an action always, never, or only while one of the listed conditions holds too. */
 type Permission = boolean | readonly ReplicaCondition[];
 
-/** What a replica may do. An action is allowed if every condition that holds allows it. (`RULES.md` §13) */
+/** The permissions of a replica. An action is allowed if every condition that holds allows it. (`RULES.md` §13) */
 export const PERMISSIONS: Readonly<Record<ReplicaCondition, Readonly<Record<ReplicaAction, Permission>>>> = {
   /** The node is stopping, and has begun or abandoned its final snapshot. */
   stopped: { execute: false, snapshot: true, donate: true, replace: false },

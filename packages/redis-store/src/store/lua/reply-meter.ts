@@ -2,7 +2,7 @@ import { hasRulesOf } from '../behaviour-version.js';
 import { MAX_REPLY_BYTES, MAX_SCRIPT_REPLY_ELEMENTS } from '../limits.js';
 import { type Failure, REPLY_TOO_LARGE, ScriptLimitFailure } from '../reply.js';
 
-/** What `replyWeight` counts for a reply that is neither a string nor an array. */
+/** The `replyWeight` of a reply that is neither a string nor an array. */
 const SCALAR_BYTES = 8;
 
 /** Total bytes of status and error texts that no replica can encode. Below version 4 of the rules, they have no other limit. */

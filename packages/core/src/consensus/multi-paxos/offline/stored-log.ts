@@ -4,7 +4,7 @@ import type { Membership } from '../../../replication/log/membership.js';
 import { decodeSnapshotHeader } from '../../../replication/log/snapshot-header.js';
 import { recoverAcceptor } from '../acceptor/acceptor-log.js';
 
-/** What a node's stored data shows about a group's log, without executing it. */
+/** The format and the memberships of a group's log, read from a node's stored data without executing it. */
 export interface StoredLog {
   /** The newest format that a snapshot or an entry proves, or 0 if there is no such evidence. */
   readonly format: number;
