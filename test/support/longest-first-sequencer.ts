@@ -2,7 +2,6 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** The files that run longest, as `.ci/run` and the journal of the deep tier list them. */
 const LONGEST_FILES = [
-  'sqlite/changed-replay.slow',
   'released/data.slow',
   'fast-paxos/switch/products.slow',
   'simulation/campaign.slow',
@@ -49,7 +48,6 @@ const LONGEST_FILES = [
   'examples/simulation.e2e',
   'examples/job-queue.e2e',
   'packaging/unused-code.e2e',
-  'released/members.e2e',
   'conformance/planted/transports.e2e',
   'redis-store/bee-queue.e2e',
   'simulation/soak.e2e',
