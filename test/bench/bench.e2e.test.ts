@@ -64,8 +64,8 @@ test('npm run bench -- --watches compares calls with and without watches', async
   );
 });
 
-test('npm run bench -- --confirm compares the writes of a value with and without confirmation', async () => {
-  const bench = startBench('--confirm', '3', '--clients', '2', '--seconds', '0.2', '--warmup', '0.1');
+test('npm run bench -- --drafts compares the writes of a value in log formats 11 and 12', async () => {
+  const bench = startBench('--drafts', '3', '--clients', '2', '--seconds', '0.2', '--warmup', '0.1');
   expect(await bench.code, bench.output).toBe(0);
   expect(bench.output).toMatch(/^\| multi-paxos \| 3 \| 2 \| \d+ \| \d+ \| \d+\.\d\d \(.*\) \| \d+ \| \d+ \|$/m);
 });

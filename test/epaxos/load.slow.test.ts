@@ -20,7 +20,7 @@ const counters = () =>
 
 const PROTOCOLS = {
   'multi-paxos': () => group('counters', multiPaxos({ confirm: false }), counters()) as Counters,
-  epaxos: () => group('counters', epaxos(counters(), { command: (key) => key, query: (key) => key }, { confirm: false })) as Counters,
+  epaxos: () => group('counters', epaxos(counters(), { command: (key) => key, query: (key) => key })) as Counters,
 };
 
 /**

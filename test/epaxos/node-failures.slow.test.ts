@@ -15,9 +15,7 @@ const counting = (seed: number, sync: number, callers: number) => {
   const cluster = colocated(NODES);
   const served = group(
     'counter',
-    epaxos(state({ initial: { count: 0 }, apply: (all, by: number) => (all.count += by), read: (all) => all.count }), undefined, {
-      confirm: false,
-    }),
+    epaxos(state({ initial: { count: 0 }, apply: (all, by: number) => (all.count += by), read: (all) => all.count }), undefined, {}),
   );
   const world: World = new World({
     seed,

@@ -11,7 +11,7 @@ const keys = { command: ({ to }: Add) => to, query: (of: string) => of };
 
 class Cluster extends TotalsCluster {
   constructor(placed: Topology, settings: EPaxosSettings = {}, touched: Keys<Add, string> = keys) {
-    super(epaxos(totals, touched, { ...settings, confirm: false }), placed);
+    super(epaxos(totals, touched, settings), placed);
   }
 }
 
@@ -168,11 +168,11 @@ test('a stop closes a state machine that has its own files, once', async () => {
       onDisk: { checkpoint: snapshot, saved() {}, bytes: () => 1, close: () => void closed.push(executed) },
     };
   });
-  const files = group('files', epaxos(machine, undefined, { confirm: false }));
+  const files = group('files', epaxos(machine));
   const cluster = new VirtualCluster({ parts: [files] }).startAll();
   await cluster.settle(cluster.node('a').of(files).submit('add'));
   cluster.run(1000).stopGracefully('b');
   expect(closed.filter((executed) => executed > 0)).toEqual([1]);
 });
 
-testCallOutcomes((machine, limits) => epaxos(machine, undefined, { ...limits, confirm: false }));
+testCallOutcomes((machine, limits) => epaxos(machine, undefined, limits));

@@ -11,14 +11,18 @@ const disk = { ...quickDisk, sync: always(0) };
 
 type Adder = Group<ReplicatedClient<number, number>>;
 
-const PROTOCOLS = { 'multi-paxos': multiPaxos, 'fast-paxos': fastPaxos };
+const PROTOCOLS = {
+  'multi-paxos': multiPaxos,
+  'fast-paxos': fastPaxos,
+  'fast-paxos without drafts': () => fastPaxos({ format: 11, confirm: false }),
+};
 
-/** Starts a cluster, and runs it until its leader is established. Writes are not confirmed, so only the delays of consensus count. */
+/** Starts a cluster, and runs it until its leader is established. */
 const start = (protocol: keyof typeof PROTOCOLS, placed: Topology, from?: string, oneWay = ONE_WAY_MS) => {
   const sum = { total: 0 };
   const adder = group(
     'adder',
-    PROTOCOLS[protocol]({ confirm: false }),
+    PROTOCOLS[protocol](),
     state({ initial: sum, apply: (sum, add: number) => (sum.total += add), read: ({ total }) => total }),
   ) as Adder;
   const nodes = from === undefined || placed.nodes.includes(from) ? placed.nodes : [...placed.nodes, from];
@@ -80,15 +84,20 @@ describe(`with ${ONE_WAY_MS} ms from node to node, a command from a follower`, (
     expect(fast / classic).toBeLessThanOrEqual(0.55);
   });
 
-  test('takes three in Fast Paxos from outside the group, because a learner must report the outcome', () => {
-    const placed = colocated(['a', 'b', 'c']);
-    expect(Math.round(median(latencies('fast-paxos', placed, 'outside')) / ONE_WAY_MS)).toBe(3);
-  });
+  // A learner must report the outcome, and only a node with a learner can draft a batch.
+  describe.each([
+    ['fast-paxos', 4],
+    ['fast-paxos without drafts', 3],
+  ] as const)('under %s, takes %i', (protocol, delays) => {
+    test('from outside the group', () => {
+      expect(Math.round(median(latencies(protocol, colocated(['a', 'b', 'c']), 'outside')) / ONE_WAY_MS)).toBe(delays);
+    });
 
-  test('takes three from a member without a learner', () => {
-    const voter = ['leader', 'acceptor', 'learner'];
-    const placed = topology({ a: voter, b: voter, c: voter, p: ['proposer'] });
-    expect(Math.round(median(latencies('fast-paxos', placed, 'p')) / ONE_WAY_MS)).toBe(3);
+    test('from a member without a learner', () => {
+      const voter = ['leader', 'acceptor', 'learner'];
+      const placed = topology({ a: voter, b: voter, c: voter, p: ['proposer'] });
+      expect(Math.round(median(latencies(protocol, placed, 'p')) / ONE_WAY_MS)).toBe(delays);
+    });
   });
 
   test('takes two where acceptors, leaders and learners are on different nodes, and a learner is at the proposer', () => {
@@ -102,13 +111,17 @@ describe(`with ${ONE_WAY_MS} ms from node to node, a command from a follower`, (
     expect(Math.round(median(latencies('fast-paxos', placed, 'p')) / ONE_WAY_MS)).toBe(2);
   });
 
-  test('waits for no timer when two nodes repeatedly propose at the same moment, even if that closes the ballot', () => {
-    const started = start('fast-paxos', colocated(['a', 'b', 'c']));
+  // A loser is drafted again only after the winner's slot is executed, which takes one more delay.
+  test.each([
+    ['fast-paxos', 8],
+    ['fast-paxos without drafts', 7],
+  ] as const)('under %s, waits for no timer when two nodes keep proposing at the same moment', (protocol, maxDelays) => {
+    const started = start(protocol, colocated(['a', 'b', 'c']));
     const [one, other] = ['a', 'b', 'c'].filter((node) => node !== started.leader).map((node) => submitSequentially(started, node));
     started.cluster.run(60 * CALLS);
     expect([one, other]).toEqual([expect.objectContaining({ length: CALLS }), expect.objectContaining({ length: CALLS })]);
     // Propose, vote, Accept, Accepted and the commit index, plus a preceding slot of the other proposer.
-    expect(Math.round(Math.max(...(one as number[]), ...(other as number[])) / ONE_WAY_MS)).toBeLessThanOrEqual(7);
+    expect(Math.round(Math.max(...(one as number[]), ...(other as number[])) / ONE_WAY_MS)).toBeLessThanOrEqual(maxDelays);
   });
 });
 

@@ -169,7 +169,17 @@ describe('with data that has no learned entries, as release 0.11 wrote it', () =
     expect(completenessText(report, 'the copies').join()).toContain(`${report.unconfirmedFastVotes} entries are unconfirmed fast votes`);
   });
 
-  test('a vote that has lost is named in the error, counted if the difference is accepted, and outvoted by a majority', async () => {
+  test('drafts whose base has lost its vote are reported as missing, and are restored from a majority', async () => {
+    const cluster = legacyClusterOf(HOME).write('b').write('c');
+    const written = load(cluster, 'bc', 5);
+    const alone = await restore(cluster.crash(...'abc'), 'c', HOME);
+    expect(alone.list).not.toEqual(written);
+    expect(alone.report.missing).toBeGreaterThan(0);
+    expect(await restore(cluster, 'cb', HOME)).toMatchObject({ list: written, report: { missing: 0 } });
+  });
+
+  test('in format 11, a vote that has lost is named in the error, counted if accepted, and outvoted by a majority', async () => {
+    const HOME = fastProgram({ format: 11 }, quorums(home('ab')));
     const cluster = legacyClusterOf(HOME).write('b').write('c');
     const written = load(cluster, 'bc', 5);
     cluster.crash(...'abc');

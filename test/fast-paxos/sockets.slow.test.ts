@@ -29,8 +29,7 @@ type Adder = Group<ReplicatedClient<number, number>>;
 
 const adder = () => state({ initial: { total: 0 }, apply: (sum, add: number) => (sum.total += add), read: (sum) => sum.total });
 const classic: Adder = group('classic', multiPaxos(), adder());
-/** The confirmation of writes would add a third delay. */
-const fast: Adder = group('fast', fastPaxos({ confirm: false }), adder());
+const fast: Adder = group('fast', fastPaxos(), adder());
 const counts = group('counts', register<{ n: number }>());
 
 /**

@@ -27,11 +27,14 @@ export interface Ledger {
 }
 const isCorrect = ({ deposits, balance }: Ledger): boolean => balance === deposits * AMOUNT;
 
-/** The bad build loses part of each deposit. `observe` receives the state whenever the program sees it. Logs are short, so nodes need snapshots. */
+/**
+ * The bad build loses part of each deposit. In log format 11 every replica runs the command, so their states diverge. `observe` receives the
+ * state whenever the program sees it. Logs are short, so nodes need snapshots.
+ */
 export const ledgerOf = (build: Build, observe: (state: Ledger) => void = () => {}, confirm = false) =>
   replicated({
     name: 'ledger',
-    protocol: multiPaxos({ tail: 4, snapshot: { slots: 8 }, ...(!confirm && { changedReplay: 'accept', confirm }) }),
+    protocol: multiPaxos({ format: 11, tail: 4, snapshot: { slots: 8 }, ...(!confirm && { changedReplay: 'accept', confirm }) }),
     initial: { deposits: 0, balance: 0, owner: SECRET },
     commands: {
       deposit: (value) => {

@@ -92,7 +92,7 @@ test('with confirmation, a copy completes the majority of a replica that nothing
   history.cluster.stopGracefully('b');
   await history.deploy('c');
   await history.deposit();
-  expect(await history.linearizableState('a')).toEqual({ deposits: 15, balance: 75 });
+  expect(await history.linearizableState('a')).toEqual({ deposits: 3, balance: 15 });
 });
 
 test('with confirmation, a canary beside a witness wins no tie, even as the leader', async () => {
@@ -303,22 +303,15 @@ test.each([false, true])('a later command keeps a diverged state that an earlier
   expect((await history.correctness())[1]).not.toBe(false);
 });
 
-test('with confirmation, a replica that needs a snapshot after a repair first saves its state as a disputed one', async () => {
+test('with confirmation, a repair that would discard a write that the witness knows is refused', async () => {
   const history = await BadBuildHistory.start({ confirm: true, topology: 'witness' });
   history.cluster.run(200).stopGracefully('a').run(3000);
   await history.deposit();
   history.cluster.run(1000).stopGracefully('b');
   await history.deploy('a', 'bad');
   await history.wait(5000);
-  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
-  await history.deposit(28);
-  await advanceLog(history);
-  history.blockAllSaving('b');
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_REFUSED' });
   await history.deploy('b');
   await history.wait(10_000);
-  expect(history.statusOf('b')?.saveFailure).toContain('EEXIST');
-  history.blockSaving('b', false);
-  await history.wait(10_000);
-  expect([...(await history.saved()).values()]).toContainEqual({ deposits: 43, balance: 215 });
-  expect(await history.linearizableState('b')).toEqual({ deposits: 43, balance: 133 });
+  expect(await history.linearizableState('b')).toEqual({ deposits: 3, balance: 15 });
 });

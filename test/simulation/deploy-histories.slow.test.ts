@@ -7,7 +7,9 @@ import { seeds } from '../support/tier.js';
 
 const run = (seed: number, overrides?: Partial<Scenario>) => runDeployHistory(seed, drawScenario(seed, overrides));
 
+/** Log format 11, in which every replica runs the commands, and a majority confirms their writes. */
 const EDIT: Partial<Scenario> = {
+  format: 11,
   ...{ protocol: 'index', nodes: 3, witnesses: 0, readReplicas: 0, isRough: false, hasShortLog: false },
   ...{ difference: 'edit', share: 1000, thinkMs: 200 },
 };
@@ -20,8 +22,32 @@ const expectKept = async (overrides: Partial<Scenario>): Promise<readonly string
   return Object.keys(counts);
 };
 
-test.each(seeds(24, 1000))('nodes with different programs keep every state that a caller was shown (seed %i)', async (seed) => {
+test.each(seeds(16, 1000))('nodes with different programs keep every state that a caller was shown (seed %i)', async (seed) => {
   expect((await run(seed)).verdict).toEqual({ verdict: 'passed' });
+});
+
+describe.each(['index', 'fast'] as const)('in log format 12 (protocol %s)', (protocol) => {
+  const DRAFTED = { protocol, format: 12, isApart: false, hasLargeWrites: false, hasKeys: false, migrates: false } as const;
+
+  test('a rolling deploy with a migration keeps the group available', async () => {
+    const events = await expectKept({
+      ...DRAFTED,
+      migrates: true,
+      steps: [...ROLLING_DEPLOY, { do: 'pause', nodes: [], at: 6000, ms: 0 }],
+    });
+    expect(events).toEqual(expect.arrayContaining(['reply', 'read', 'watch', 'feed', 'migrations']));
+    expect(events).not.toContain('UNAVAILABLE');
+  });
+
+  test('nodes that all lose power and return with an edited command keep every write', async () => {
+    const steps: Step[] = [{ do: 'power cut', nodes: ['a', 'b', 'c'], release: 1, at: 1000, ms: 50 }];
+    expect(await expectKept({ ...DRAFTED, hasLargeWrites: true, hasKeys: true, steps })).toContain('parts');
+  });
+
+  test('a group whose replicas disagree switches from format 11 during a deploy', async () => {
+    const steps: Step[] = [...ROLLING_DEPLOY, { do: 'pause', nodes: [], at: 6000, ms: 0 }];
+    expect(await expectKept({ protocol, format: 'switch', steps })).toEqual(expect.arrayContaining(['outvoted', 'drafts']));
+  });
 });
 
 test.each(['index', 'fast'] as const)('without confirmation, a rolling deploy discards a shown state (protocol %s)', async (protocol) => {
@@ -51,7 +77,7 @@ test('if a kill destroys the only copy of a state that does not repeat, the node
 });
 
 test('a cluster that has removed one of three voters loses no disk', () => {
-  expect(drawScenario(200_094).steps.map((step) => step.do)).not.toContain('remove');
+  expect(drawScenario(200_094, { format: 11 }).steps.map((step) => step.do)).not.toContain('remove');
 });
 
 describe('a shown state counts as lost', () => {

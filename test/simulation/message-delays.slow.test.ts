@@ -32,16 +32,18 @@ describe.each([
   {
     name: 'Fast Paxos',
     protocol: fastPaxos,
-    value: { leader: [2, 2], follower: [2, 4], client: [3, 7] },
+    // A client cannot draft its command, so it sends it to the leader.
+    value: { leader: [2, 3.3], follower: [2, 4], client: [4, 8] },
     confirmedValue: { leader: [3, 3], follower: [3, 5], client: [4, 8] },
     lock: { leader: [4, 4], follower: [4, 8], client: [6, 10] },
     actor: { leader: [2, 2], follower: [3, 3], client: [4, 4] },
   },
 ])('message delays in $name', ({ protocol, value, confirmedValue, lock, actor }) => {
-  test.each([true, false])('of a write to a replicated value, with confirm: %s', async (confirm) => {
-    const part = replicated({ protocol: protocol({ confirm }), initial: { total: 0 }, commands: { add: (state) => ++state.total } });
+  test.each([11, 12])('of a write to a replicated value, in log format %i', async (format) => {
+    const part = replicated({ protocol: protocol({ format }), initial: { total: 0 }, commands: { add: (state) => ++state.total } });
     const cluster = await start(part);
-    expect(await cluster.busyAndIdleDelaysOf((id) => cluster.node(id).of(part).add(), 'client')).toEqual(confirm ? confirmedValue : value);
+    const delays = await cluster.busyAndIdleDelaysOf((id) => cluster.node(id).of(part).add(), 'client');
+    expect(delays).toEqual(format === 11 ? confirmedValue : value);
   });
 
   test('of acquiring and releasing a lock', async () => {

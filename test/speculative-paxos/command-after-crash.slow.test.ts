@@ -5,7 +5,7 @@ import { totals } from '../support/totals.js';
 import { TotalsCluster } from '../support/totals-group-cluster.js';
 
 test('a command with an unknown outcome never takes effect after its node has stopped and a read has missed it', () => {
-  const cluster = new TotalsCluster(speculativePaxos(totals, { confirm: false }), colocated(['a', 'b', 'c', 'd', 'e'])).startAll();
+  const cluster = new TotalsCluster(speculativePaxos(totals), colocated(['a', 'b', 'c', 'd', 'e'])).startAll();
   const read = (): number | undefined => {
     const answer = cluster.read('a', 'x');
     cluster.run(5000);

@@ -17,7 +17,7 @@ const counters = state({
 /** Runs one caller per node for 10 s, with `reordering` of 1000 frames delayed. `through` distributes the commands. */
 const load = (through: 'an acceptor' | 'a broker', reordering: number) => {
   const cluster = colocated(NODES);
-  const served = group('counters', speculativePaxos(counters, { confirm: false }));
+  const served = group('counters', speculativePaxos(counters));
   const world: World = new World({
     seed: 1,
     nodes: NODES,

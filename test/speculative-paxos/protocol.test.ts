@@ -8,7 +8,7 @@ import { ONE_WAY_MS, TotalsCluster } from '../support/totals-group-cluster.js';
 const THREE = colocated(['a', 'b', 'c']);
 
 const start = (settings: SpeculativePaxosSettings = {}, placed: Topology = THREE): TotalsCluster =>
-  new TotalsCluster(speculativePaxos(totals, { ...settings, confirm: false }), placed).startAll();
+  new TotalsCluster(speculativePaxos(totals, settings), placed).startAll();
 
 test('every node submits and reads, and so does one outside the group', () => {
   const cluster = start().startAll(['outside']);
@@ -75,7 +75,7 @@ test('a node that missed truncated commands receives a snapshot', () => {
 });
 
 test('a command from outside is refused if no member is running, and does not take effect later', () => {
-  const cluster = new TotalsCluster(speculativePaxos(totals, { confirm: false }), THREE);
+  const cluster = new TotalsCluster(speculativePaxos(totals), THREE);
   cluster.restart('outside');
   const call = cluster.run(100).add('outside', 'x', 1, 500);
   cluster.run(600);
@@ -85,4 +85,4 @@ test('a command from outside is refused if no member is running, and does not ta
   expect(read.value).toBe(0);
 });
 
-testCallOutcomes((machine, limits) => speculativePaxos(machine, { ...limits, confirm: false }));
+testCallOutcomes((machine, limits) => speculativePaxos(machine, limits));

@@ -10,9 +10,7 @@ const nodes = ['a', 'b', 'c'];
 const counting = () => {
   const counters = group(
     'counters',
-    speculativePaxos(state({ initial: { count: 0 }, apply: (all, by: number) => (all.count += by), read: (all) => all.count }), {
-      confirm: false,
-    }),
+    speculativePaxos(state({ initial: { count: 0 }, apply: (all, by: number) => (all.count += by), read: (all) => all.count }), {}),
   );
   const cluster = new VirtualCluster({
     parts: [counters],

@@ -26,7 +26,7 @@ const TYPES = ['no-op', 'command', 'query', 'read', 'upgrade'] as const;
 export const NO_OP: Command = { type: 'no-op', classes: [], incarnation: 0, call: 0, time: 0, payloads: [] };
 
 /**
- * The command that upgrades a state machine defined with `replicated` or `state` to data format 8. It interferes with everything, so all
+ * The command that upgrades a state machine defined with `replicated` or `state` to data format 8 or 12. It interferes with everything, so all
  * replicas switch between the same commands. Earlier releases cannot decode its type, so they never execute what follows it.
  */
 export const UPGRADE: Command = { ...NO_OP, type: 'upgrade', classes: [WILDCARD_CLASS] };

@@ -53,7 +53,7 @@ export const checkKeys = (keys: Partial<Keys>): void => {
     if (typeof keys[kind] !== 'function')
       throw new ConfigurationError(
         'BAD_OPTION',
-        `epaxos: the keys must be { command, query }, functions that return the keys accessed; ${kind} is ${typeof keys[kind]}. Settings go last, as in epaxos(undefined, { confirm: false })`,
+        `epaxos: the keys must be { command, query }, functions that return the keys accessed; ${kind} is ${typeof keys[kind]}. Settings go last, as in epaxos(undefined, { retry: 300 })`,
       );
 };
 

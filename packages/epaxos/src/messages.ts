@@ -313,7 +313,7 @@ export type AcceptorMessage =
   | SnapshotSaved
   | CheckpointDurable
   | SupportedFormat
-  | { readonly kind: 'upgraded' }
+  | { readonly kind: 'upgraded'; readonly format: number }
   | { readonly kind: 'watch' }
   | { readonly kind: 'tell' };
 export type LeaderMessage =

@@ -23,10 +23,7 @@ export interface EPaxosOptions {
   readonly changedReplay: 'refuse' | 'accept';
   /** A value in data format 7 always switches to format 8, once all members support it. */
   readonly upgrade: 'automatic';
-  /**
-   * This protocol cannot have a majority confirm each write, as `multiPaxos` does. A state machine defined with `replicated` or `state`
-   * therefore needs `false`, which accepts that a command that differs between nodes can lose an acknowledged write.
-   */
+  /** Has no effect: this protocol confirms no writes. (`docs/reference/determinism.md`) */
   readonly confirm: boolean;
 }
 

@@ -1,13 +1,6 @@
 import { ConfigurationError, ProtocolPart, type ReplicatedClient, type ReplicatesStateMachine, type StateMachinePart } from '@synod/core';
 import { admitted, CallClient, type ClientPort, codecsOf, machineProtocolPart } from '@synod/core/consensus';
-import {
-  checkOf,
-  initialChunksOf,
-  isReplicatedValue,
-  refuseDeadlines,
-  requireOptOutOfConfirmation,
-  supportedFormatWire,
-} from '@synod/core/internal';
+import { checkOf, initialChunksOf, isReplicatedValue, refuseDeadlines, supportedFormatWire } from '@synod/core/internal';
 import { Acceptor } from './acceptor/acceptor.js';
 import { checkKeys, classesOf, KEYS, type Keys, touchedBy, touchedByPayload } from './conflict-keys.js';
 import { statusOf } from './gauges.js';
@@ -68,12 +61,6 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
     },
     protocol({ quorum }, { commandBytes }, actors, replicated) {
       refuseDeadlines(replicated, 'EPaxos');
-      requireOptOutOfConfirmation(
-        replicated,
-        checked.confirm,
-        'EPaxos',
-        'epaxos(machine, keys, { confirm: false }), or in replicated with epaxos(keys, { confirm: false })',
-      );
       return {
         name: 'epaxos/1',
         entry: 'leader',

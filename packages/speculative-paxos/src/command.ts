@@ -8,17 +8,17 @@ export interface Command extends LoggedEntry {
 }
 
 /**
- * The command that upgrades a state machine defined with `replicated` or `state` to data format 8, the current one. All acceptors propose
+ * The command that upgrades a state machine defined with `replicated` or `state` to data format 8 or 12. All acceptors propose
  * it with the same id, so their logs have the same hash. Earlier releases cannot decode its type, so they never execute the commands after
  * it.
  */
 export const UPGRADE: Command = { type: 'upgrade', incarnation: 0, number: 0, floor: 0, since: 0, origin: '', time: 0, payloads: [] };
 
-/** Returns the upgrade of a new group, which records an initial state. Logs that start with different states get different hashes. */
-export const upgradeFrom = (initial: readonly Uint8Array[]): Command => ({
+/** Returns the upgrade with these `upgradePayloads`. Logs with different formats or initial states get different hashes. */
+export const upgradeFrom = (payloads: readonly Uint8Array[]): Command => ({
   ...UPGRADE,
-  number: initial.reduce((digest, chunk) => extendDigest(digest, digestBytes(chunk)), 0) >>> 0,
-  payloads: initial,
+  number: payloads.reduce((digest, chunk) => extendDigest(digest, digestBytes(chunk)), 0) >>> 0,
+  payloads,
 });
 
 export const commandField = fields.structure<Command>({

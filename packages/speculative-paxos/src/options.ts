@@ -39,10 +39,7 @@ export interface SpeculativePaxosOptions {
    * therefore starts only if this option is given.
    */
   readonly upgrade: 'automatic';
-  /**
-   * This protocol cannot have a majority confirm each write, as `multiPaxos` does. A state machine defined with `replicated` or `state`
-   * therefore needs `false`, which accepts that a command that differs between nodes can lose an acknowledged write.
-   */
+  /** Has no effect: this protocol confirms no writes. (`docs/reference/determinism.md`) */
   readonly confirm: boolean;
 }
 

@@ -1,6 +1,6 @@
 import { ConfigurationError, type ProtocolPart, type ReplicatedClient, type StateMachinePart } from '@synod/core';
 import { admitted, CallClient, type CallSettled, type ClientPort, codecsOf, machineProtocolPart } from '@synod/core/consensus';
-import { checkOf, refuseDeadlines, requireOptOutOfConfirmation } from '@synod/core/internal';
+import { checkOf, refuseDeadlines } from '@synod/core/internal';
 import { Acceptor } from './acceptor/acceptor.js';
 import { statusOf } from './gauges.js';
 import type { AcceptorMessage } from './messages.js';
@@ -45,7 +45,6 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
           'BAD_STATE_MACHINE',
           'the state machine has onDisk, and after a crash Speculative Paxos could not roll back the commands in its files. Use multiPaxos() or fastPaxos() for it',
         );
-      requireOptOutOfConfirmation(replicated, checked.confirm, 'Speculative Paxos', 'speculativePaxos(machine, { confirm: false })');
       return {
         name: 'speculative-paxos/1',
         entry: 'proposer',

@@ -4,12 +4,12 @@ import { join, resolve } from 'node:path';
 import { exitOnBrokenPipe, exitWithError, onlyOptions } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { measureCatchingUp } from './catching-up.js';
 import type { Load } from './closed-loop.js';
-import { measureConfirmation } from './confirmation.js';
 import { ServedContender } from './connections/contender.js';
 import { NotInstalledError } from './connections/server-process.js';
 import { Contender, type Parts, type StoreParts, yardstickOf } from './contender.js';
 import { checkCounts } from './counts/measure.js';
 import { measureDistance } from './distance/measure.js';
+import { measureDrafts } from './drafts.js';
 import { measureIdleGroups } from './idle-groups.js';
 import { type BenchOptions, HELP, OPTIONS, parseBenchOptions } from './options.js';
 import { measureOverview } from './overview.js';
@@ -102,7 +102,7 @@ const run = async (options: BenchOptions): Promise<void> => {
   }
   if (distance !== undefined) return console.log(await measureDistance(distance, options));
   if (scale !== undefined) return measureScale(scale, { ...options, connections: options.connections?.[0] ?? 400 }, console.log);
-  if (options.confirm !== undefined) return measureConfirmation(options.confirm, options, console.log);
+  if (options.drafts !== undefined) return measureDrafts(options.drafts, options, console.log);
   if (options.queue) return console.log(await measureQueue(options));
   if (options.sqliteLarge !== undefined) return measureLargeSqlite(options.sqliteLarge, options.directory);
   if (options.sqliteData !== undefined) return console.log(await measureSqliteData(options.sqliteData, options));

@@ -29,7 +29,7 @@ Modes:
   --distance 5             the latency of one client at each node, with this one-way delay in ms, for separate and shared keys
   --scale 1,2,4            the CPU time per command of each role, with clients at the leader, at the followers, and at this many
                            dedicated nodes. Uses 400 connections, or --connections. Takes three minutes per number
-  --confirm 3,5            the writes of a replicated value with and without confirmation, in clusters of these sizes. The callers are
+  --drafts 3,5             the writes of a replicated value in log formats 11 and 12, in clusters of these sizes. The callers are
                            on the leader. For a stable ratio, use many short rounds, as with --seconds 0.4 --pairs 11
   --queue                  BullMQ jobs per second with a concurrency of 50, on the store and on one Redis that syncs every write
   --sqlite                 SQLite writes per second from --clients callers, compared with an unreplicated database, and with dqlite if
@@ -83,7 +83,7 @@ export const OPTIONS = {
   times: { type: 'string', default: '1' },
   distance: { type: 'string' },
   scale: { type: 'string' },
-  confirm: { type: 'string' },
+  drafts: { type: 'string' },
   queue: { type: 'boolean', default: false },
   sqlite: { type: 'boolean', default: false },
   'sqlite-data': { type: 'string' },
@@ -156,8 +156,8 @@ export interface BenchOptions {
   readonly pairs: number;
   readonly bytes: number;
   readonly reads: number;
-  /** If set, the sizes of the clusters in which the cost of confirmation is measured. */
-  readonly confirm: readonly number[] | undefined;
+  /** If set, the sizes of the clusters in which the cost of drafts is measured. */
+  readonly drafts: readonly number[] | undefined;
   /** Never empty, like `transports` and `storages`. */
   readonly protocols: readonly BenchProtocol[];
   readonly transports: readonly BenchTransport[];
@@ -169,7 +169,7 @@ export interface BenchOptions {
 type GivenOptions = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>['values'];
 
 /** Upper limits. That of connections follows from the limit on open files. */
-const MAX = { clients: 65_536, connections: 10_000, keys: 100_000_000, scale: 20, confirm: 9 };
+const MAX = { clients: 65_536, connections: 10_000, keys: 100_000_000, scale: 20, drafts: 9 };
 
 /** Throws `UsageError`. */
 export const parseBenchOptions = (given: GivenOptions): BenchOptions => {
@@ -192,8 +192,8 @@ export const parseBenchOptions = (given: GivenOptions): BenchOptions => {
     throw new UsageError('--replace does not work with --protocol epaxos, whose members are fixed');
   if (given.scale !== undefined && protocols.includes('epaxos'))
     throw new UsageError('--scale does not work with --protocol epaxos, whose nodes have all roles');
-  if (given.confirm !== undefined && protocols.some((name) => name !== 'multi-paxos' && name !== 'fast-paxos'))
-    throw new UsageError('--confirm works only with --protocol multi-paxos and fast-paxos');
+  if (given.drafts !== undefined && protocols.some((name) => name !== 'multi-paxos' && name !== 'fast-paxos'))
+    throw new UsageError('--drafts works only with --protocol multi-paxos and fast-paxos');
   if (given.against !== undefined && given.connections === undefined) throw new UsageError('--against requires --connections');
   if (given.only !== undefined && !given.counts && !given.publish) throw new UsageError('--only requires --counts or --publish');
   const selected = <T extends string>(all: readonly T[]): readonly T[] =>
@@ -217,7 +217,7 @@ export const parseBenchOptions = (given: GivenOptions): BenchOptions => {
     times: wholeNumberFrom('times', given.times, 1, 1_000_000),
     distance: given.distance === undefined ? undefined : numberFrom('distance', given.distance, 0, 1000),
     scale: given.scale === undefined ? undefined : counts('scale', given.scale),
-    confirm: given.confirm === undefined ? undefined : counts('confirm', given.confirm),
+    drafts: given.drafts === undefined ? undefined : counts('drafts', given.drafts),
     seconds: numberFrom('seconds', given.seconds ?? (given.publish ? '0.5' : '4'), 0.1, 3600),
     warmup: numberFrom('warmup', given.warmup ?? (given.scale !== undefined ? '20' : given.publish ? '8' : '5'), 0, 600),
     pairs: wholeNumberFrom('pairs', given.pairs ?? (given.publish ? '5' : '1'), 1, 100),

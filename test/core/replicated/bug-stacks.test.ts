@@ -54,7 +54,7 @@ describe.each([
     }
   });
 
-  test('each node logs the name, file and line of a bug once', async () => {
+  test('each node that runs into a bug logs its name, file and line once', async () => {
     const cluster = await start(shop);
     for (const id of [...cluster.running, 'a']) {
       const calls = cluster.node(id).of(shop);
@@ -63,7 +63,9 @@ describe.each([
     await cluster.sleep(1000);
     const count = (line: RegExp, name: string) => cluster.log.filter((each) => line.test(each) && frameOf(name).test(each)).length;
     expect([count(/\(addItem, |command addItem/, 'addItem'), count(/reads.firstItem/, 'firstItem'), count(/closed/, 'reject')]).toEqual([
-      3, 3, 0,
+      name === 'EPaxos' ? 3 : 1,
+      3,
+      0,
     ]);
   });
 });
@@ -99,10 +101,7 @@ test('a bug after many throws in one batch has no stack, and is logged again onc
   await errorsOf([calls.dropItem()]);
   await cluster.sleep(1000);
   const located = (name: string) => cluster.log.filter((line) => line.includes(name)).map((line) => frameOf(name).test(line));
-  expect([located('addItem'), located('dropItem').sort()]).toEqual([
-    [true, true, true],
-    [false, false, false, true, true, true],
-  ]);
+  expect([located('addItem'), located('dropItem').sort()]).toEqual([[true], [false, true]]);
 });
 
 test('a process without a replica gets the error without the stack', async () => {

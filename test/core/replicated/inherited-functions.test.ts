@@ -1,4 +1,4 @@
-import { Replicated, replicated } from '@synod/core';
+import { Replicated, replicated, watch$ } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { expect, expectTypeOf, test } from 'vitest';
 import { part } from '../../support/part.js';
@@ -82,7 +82,7 @@ test('a version inherits the name, the protocol and the further parts', () => {
 
 test('reads are inherited, and a read may replace a command', async () => {
   const old = replicated({ initial: { total: 3 }, commands: { get: (value) => value.total }, reads: { total: (value) => value.total } });
-  const next = old.next({ reads: { get: (value) => String(value.total) } });
+  const next = old.next({ changed: ['get'], reads: { get: (value) => String(value.total) } });
   const cluster = new VirtualCluster({ parts: [next] }).startAll();
   const client = cluster.node('a').of(next);
   expect(next.commands).toEqual([]);
@@ -119,4 +119,52 @@ test.each([
 test('next refuses a value that was not defined with replicated', () => {
   const constructed = new Replicated(v1.group, [], [], v1.protocol, v1.machine);
   expect(() => constructed.next({})).toThrow(expect.objectContaining({ code: 'BAD_VERSION' }));
+});
+
+const reshaped = replicated({
+  version: 2,
+  before: v1,
+  migrate: ({ total }) => ({ total, reasons: [] as string[] }),
+  commands: { add: (value, { by, reason }: { by: number; reason: string }) => value.reasons.push(reason) && (value.total += by) },
+  reads: { total: ({ total, reasons }) => ({ total, reasons }), count: (value) => value.reasons.length },
+  changed: ['add', 'total'],
+  keep: ['isEmpty'],
+});
+
+test('until the switch, new and changed functions are refused, and kept ones run', async () => {
+  const cluster = new VirtualCluster({ parts: [v1] }).startAll();
+  deploy(cluster, reshaped, ['a']);
+  const account = cluster.node('a').of(reshaped);
+  const calls = [() => account.add({ by: 1, reason: 'early' }), account.count, () => account.total(undefined, { consistency: 'local' })];
+  for (const call of calls) await expect(cluster.settle<unknown>(call())).rejects.toMatchObject({ code: 'NEWER_VERSION' });
+  expect(await cluster.settle(account.isEmpty())).toBe(true);
+  const seen: unknown[] = [];
+  watch$(account, 'total').subscribe((total) => seen.push(total));
+
+  deploy(cluster, reshaped, ['b', 'c']);
+  expect(seen).toEqual([{ total: 0, reasons: [] }]);
+  await cluster.settle(account.add({ by: 2, reason: 'late' }));
+  expect(await cluster.settle(account.total())).toEqual({ total: 2, reasons: ['late'] });
+  expect(await cluster.settle(account.isEmpty())).toBe(false);
+  expect(Object.keys(account).sort()).toEqual(['add', 'count', 'isEmpty', 'total']);
+  expectTypeOf(account).not.toHaveProperty('reset');
+});
+
+test('the compiler demands the declaration of each changed signature', () => {
+  const old = replicated({ initial: { n: 0 }, commands: { set: (value, { n }: { n: number }) => (value.n = n) } });
+  const withOption = (value: { n: number }, { n, max = n }: { n: number; max?: number }) => (value.n = Math.min(n, max));
+  old.next({ commands: { set: (value, given: { n: number }) => (value.n = -given.n) } });
+  old.next({ commands: { set: withOption }, changed: ['set'] });
+  // @ts-expect-error: the old function would ignore `max`.
+  old.next({ commands: { set: withOption } });
+  // @ts-expect-error: the result differs.
+  old.next({ commands: { set: (value, { n }: { n: number }) => String((value.n = n)) } });
+  // @ts-expect-error: the argument differs.
+  replicated({ version: 2, before: old, migrate: (value) => value, commands: { set: (value, n: number) => (value.n = n) } });
+  // @ts-expect-error: the name is misspelled.
+  expect(() => old.next({ changed: ['sett'] })).toThrow('changed names "sett"');
+  // @ts-expect-error: the name is misspelled.
+  expect(() => replicated({ version: 2, before: old, migrate: (value) => value, commands: {}, keep: ['sett'] })).toThrow(
+    'keep names "sett"',
+  );
 });

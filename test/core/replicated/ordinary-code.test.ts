@@ -90,7 +90,7 @@ test('a command that puts a function into the value is refused, and others of it
   for (const self of ['a', 'b', 'c']) expect(query(self, 'names')).toEqual(['ada', 'eve']);
 });
 
-test('a stored class instance becomes plain data after its command, and each node warns once', () => {
+test('a stored class instance becomes plain data after its command, and its executor warns once', () => {
   const { cluster, submit } = deployed();
   expect(submit(['shop', 'ada'], ['count'])).toEqual([1, expect.objectContaining({ code: 'COMMAND_THREW' })]);
   expect(submit(['count'])).toEqual([expect.objectContaining({ code: 'COMMAND_THREW' })]);
@@ -99,7 +99,7 @@ test('a stored class instance becomes plain data after its command, and each nod
     cluster.log.filter((line) =>
       /^group replicated: replicated.*an instance of Cart .* at value\.all\[0\]\.cart.* without count.* last command was shop/.test(line),
     ),
-  ).toHaveLength(3);
+  ).toHaveLength(1);
 });
 
 test('a command that returns a Promise has no effect, and its caller gets an error', () => {

@@ -123,10 +123,11 @@ test('throws take no time and no log entry while a node is down, and replay afte
   expect(await Promise.all(nodes.map((node) => node.of(accounts).query('balance', { deadline: 30_000 })))).toEqual([2, 2, 2]);
 });
 
-test('a node whose writes differ is repaired although the value is large, and results always differ', async () => {
+test('in log format 11, a node whose writes differ is repaired although the value is large, and results always differ', async () => {
   const program = (fee: number) =>
     replicated({
       initial: { ballast: 'x'.repeat(2 << 20), balance: 1000 },
+      protocol: multiPaxos({ format: 11 }),
       commands: { stamp: () => Math.random(), charge: (value) => void (value.balance -= fee) },
       reads: {},
     });
@@ -140,10 +141,11 @@ test('a node whose writes differ is repaired although the value is large, and re
   expect(cluster.log.join('\n')).toMatch(/differently from [ab].*has replaced its state/s);
 });
 
-test('the writes of a node from before it joined are compared', async () => {
+test('in log format 11, the writes of a node from before it joined are compared', async () => {
   const program = (fee: number) =>
     replicated({
       initial: { ballast: 'x'.repeat(100_000), balance: 9 },
+      protocol: multiPaxos({ format: 11 }),
       commands: { charge: (value) => void (value.balance -= fee) },
       reads: {},
     });
@@ -158,8 +160,9 @@ test('the writes of a node from before it joined are compared', async () => {
   expect(cluster.log.join('\n')).toMatch(/charge.* differently from [ab].*has replaced its state/s);
 });
 
-test('a node whose migration of a large value differs is repaired', async () => {
-  const v1 = replicated({ initial: { ballast: 'x'.repeat(100_000), fee: 0 }, commands: { noop: () => {} }, reads: {} });
+test('in log format 11, a node whose migration of a large value differs is repaired', async () => {
+  const protocol = multiPaxos({ format: 11 });
+  const v1 = replicated({ protocol, initial: { ballast: 'x'.repeat(100_000), fee: 0 }, commands: { noop: () => {} }, reads: {} });
   const cluster = new VirtualCluster({ mayFail: true }).autoAdvance();
   const before = await Promise.all(['a', 'b', 'c'].map((id) => cluster.startAsync(id, { parts: [v1] })));
   await before[0]?.of(v1).noop();

@@ -1,3 +1,4 @@
+import { randomUUIDv7 } from 'node:crypto';
 import { colocated, decorate, group, type Node, type Part, type RunningNode, replicated, type StateMachinePart, state } from '@synod/core';
 import { codecsOf, LogExecutor, type LoggedEntry } from '@synod/core/consensus';
 import { type EPaxosSettings, epaxos } from '@synod/epaxos';
@@ -5,7 +6,7 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import { firstValueFrom, lastValueFrom, Subject, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';
-import { endLegacyFormat, keepValueFormat7 } from '../../support/legacy-format.js';
+import { endLegacyFormat, keepValueFormat, keepValueFormat7 } from '../../support/legacy-format.js';
 import { showDataInMessages } from '../../support/show-data.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
@@ -31,6 +32,7 @@ const machine = ({ fee = 0, known = (_name: string): boolean => true } = {}) =>
       if (!known(name)) throw new TypeError(`there is no command ${name}`);
       if (name === 'add') return (value.total += (argument as number) + fee);
       if (name === 'add silently') return void (value.total += (argument as number) + fee);
+      if (name === 'add and draw') return randomUUIDv7().length + (value.total += argument as number);
       if (name === 'keep') return (value.kept = argument);
       if (name === 'return an error') return new Error('no data');
       value.total = -1;
@@ -85,7 +87,7 @@ const deployed = (names = NAMES) => {
   };
 };
 
-test.each(WITHOUT_FORMATS)('under %s, a new value has format 8 from its first command and after restarts', async (_, programOf) => {
+test.each(WITHOUT_FORMATS)('under %s, a new value has format 12 from its first command and after restarts', async (_, programOf) => {
   const program = programOf(machine());
   const deployment = deployed();
   const first = await deployment.startAll(program);
@@ -121,12 +123,12 @@ describe('under speculativePaxos, a value with undo', () => {
   });
   const program = group('value', speculativePaxos(list, { confirm: false }));
 
-  test('starts in format 8, and restarts without an option', async () => {
+  test('starts in format 12, and restarts without an option', async () => {
     const deployment = deployed(['a']);
     const node = await deployment.start('a', program);
     await node.of(program).submit('x');
     await crash(node);
-    expect(formatOf(await deployment.start('a', program))).toBe(8);
+    expect(formatOf(await deployment.start('a', program))).toBe(12);
   });
 
   test('in format 7 starts only with consent to its upgrade', async () => {
@@ -143,11 +145,28 @@ describe('under speculativePaxos, a value with undo', () => {
     const consenting = group('value', speculativePaxos(list, { upgrade: 'automatic', confirm: false }));
     const upgraded = await deployment.start('a', consenting);
     expect(await upgraded.of(consenting).submit('y')).toBe(2);
-    await deployment.cluster.until(() => formatOf(upgraded) === 8);
+    await deployment.cluster.until(() => formatOf(upgraded) === 12);
   });
 });
 
 describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
+  test.each(['crash', 'stop'])('a command of format 8 that used randomness replays after a %s, and a new one fails', async (how) => {
+    keepValueFormat(8);
+    const program = programOf(machine());
+    const deployment = deployed();
+    let nodes = await deployment.startAll(program);
+    expect(await nodes[0].of(program).submit(['add and draw', 1])).toBe(37);
+    expect(formatOf(nodes[0])).toBe(8);
+    endLegacyFormat();
+    for (let restarts = 0; restarts < 2; restarts++) {
+      await Promise.all(nodes.map((node) => (how === 'crash' ? crash(node) : node.stop())));
+      nodes = await deployment.startAll(program);
+      await deployment.cluster.until(() => nodes.every((node) => formatOf(node) === 12));
+      await expect(nodes[1].of(program).submit(['add and draw', 1])).rejects.toThrow('randomUUIDv7() would give each replica');
+      for (const node of nodes) expect(await node.of(program).query(['total'])).toBe(1);
+    }
+  });
+
   test('a value is upgraded when the last member supports it, and earlier commands replay by the earlier rules', async () => {
     keepValueFormat7();
     const program = programOf(machine());
@@ -165,13 +184,13 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
       Promise.resolve(),
     );
     const nodes = [a, b, await deployment.start('c', program)];
-    await deployment.cluster.until(() => nodes.every((node) => formatOf(node) === 8));
+    await deployment.cluster.until(() => nodes.every((node) => formatOf(node) === 12));
     expect(await load).toBe(19);
     expect(await codeOf(a.of(program).submit(['throw']))).toBe('COMMAND_THREW');
 
     await Promise.all(nodes.map(crash));
     for (const node of await deployment.startAll(program))
-      expect([await node.of(program).query(['total']), formatOf(node)]).toEqual([19, 8]);
+      expect([await node.of(program).query(['total']), formatOf(node)]).toEqual([19, 12]);
   });
 
   test('an error that quotes a stack overflow refuses its command, and only a real overflow stops a node', async () => {

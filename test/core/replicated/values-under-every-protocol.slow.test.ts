@@ -144,7 +144,7 @@ describe.each([
   });
 });
 
-test('a command that throws does not affect the random numbers of other commands in its slot', () => {
+test('in log format 11, a command that throws does not affect the random numbers of other commands in its slot', () => {
   const numbers = (calls: readonly string[]): unknown[] => {
     const part = replicated({
       initial: entries(),
@@ -155,6 +155,7 @@ test('a command that throws does not affect the random numbers of other commands
         },
       },
       reads: {},
+      protocol: multiPaxos({ format: 11 }),
     });
     const cluster = new VirtualCluster({ parts: [part] }).startAll();
     const submitted = calls.map((name) => follow(cluster.node('a').of(part.group).submit$([name])));

@@ -95,6 +95,22 @@ describe.each([
     expect([count(Kind.readStateFragment), cluster.log]).toEqual([0, []]);
   });
 
+  test('a read that uses the clock follows it on an idle log', () => {
+    let now = () => 0;
+    const auction = replicated({
+      protocol: value.protocol,
+      initial: { closesAt: 5000 },
+      commands: {},
+      reads: { isOpen: ({ closesAt }) => now() < closesAt },
+    });
+    const cluster = new VirtualCluster({ parts: [auction] }).startAll().startAll(['web']);
+    const began = cluster.scheduler.now();
+    now = () => cluster.scheduler.now() - began;
+    const watches = ['a', 'b', 'web'].map((id) => record(watch$(cluster.node(id).of(auction), 'isOpen')));
+    cluster.run(6000);
+    for (const { values } of watches) expect(values).toEqual([true, false]);
+  });
+
   test('watches of an idle group add no slots and no reads, and share one long poll', () => {
     const idleWith = (watches: number) => {
       const { cluster, add, at, count } = start(value);
@@ -309,7 +325,7 @@ test('the watch of a read that a later version adds waits for that version, whil
   cluster.run(10_000);
   expect(watches.map(({ values }) => values)).toEqual([[7], [], [], []]);
   expect(watches.map(({ end }) => end)).toEqual([undefined, undefined, undefined, expect.any(QueryError)]);
-  expect(cluster.outcome(client.query$('isOdd'))).toMatchObject({ code: 'QUERY_FAILED' });
+  expect(cluster.outcome(client.query$('isOdd'))).toMatchObject({ code: 'NEWER_VERSION' });
   await cluster.settle(client.upgrade());
   cluster.run(2100);
   expect(watches.map(({ values }) => values)).toEqual([[7], [true], [14], []]);

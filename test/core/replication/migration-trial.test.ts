@@ -1,21 +1,28 @@
 import { group, multiPaxos, replicated, type StateMachine, stateMachine } from '@synod/core';
-import { testValue } from '@synod/core/testing';
 import { expect, test } from 'vitest';
 import { showDataInMessages } from '../../support/show-data.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 showDataInMessages();
 
-const first = replicated({ initial: { id: 0, at: 0 }, commands: { noop: () => {} }, reads: { all: (value) => ({ ...value }) } });
+const firstIn = (format: number) =>
+  replicated({
+    protocol: multiPaxos({ format }),
+    initial: { id: 0, at: 0 },
+    commands: { noop: () => {} },
+    reads: { all: (value) => ({ ...value }) },
+  });
 
-test('a migration whose two trials differ is refused, and the error names the difference', () => {
+test('in log format 11, a migration whose two trials differ is refused, and the error names the difference', () => {
   let id = 0;
-  expect(() => testValue(first.next({ migrate: (old) => ({ ...old, id: ++id }) }))).toThrow(
-    /not deterministic.*value\.id was 1, and then 2/,
-  );
+  const first = firstIn(11);
+  const cluster = new VirtualCluster({ parts: [first] }).startAll();
+  cluster.run(3000).restart('a', { parts: [first.next({ migrate: (old) => ({ ...old, id: ++id }) })] });
+  expect(cluster.run(3000).log.join('\n')).toMatch(/not deterministic.*value\.id was 1, and then 2/);
 });
 
-test('a migration gets the same time and random numbers on every node, and again in a replay', async () => {
+test.each([11, 12])('in log format %i, every node has the time and random numbers of a migration, also after a restart', async (format) => {
+  const first = firstIn(format);
   const second = first.next({ migrate: (_, { time, random }) => ({ id: random(), at: time }) });
   const cluster = new VirtualCluster({ parts: [first] }).startAll();
   await cluster.settle(cluster.node('a').of(first).noop());

@@ -1,4 +1,14 @@
-import { colocated, logger, MemoryNetwork, memoryStorage, memoryTransport, replicated, silentLogger, startNode } from '@synod/core';
+import {
+  colocated,
+  logger,
+  MemoryNetwork,
+  memoryStorage,
+  memoryTransport,
+  multiPaxos,
+  replicated,
+  silentLogger,
+  startNode,
+} from '@synod/core';
 import { appliedTwice } from '@synod/core/simulation';
 import { expect, onTestFinished, test } from 'vitest';
 
@@ -6,7 +16,7 @@ import { expect, onTestFinished, test } from 'vitest';
 let counted = 0;
 const now = (): number => performance.now();
 
-test('the determinism check rejects a nondeterministic command, and a deterministic command is executed once', async () => {
+const startNotes = async (format = 12) => {
   const notes = replicated(
     {
       initial: { all: [] as unknown[] },
@@ -16,7 +26,6 @@ test('the determinism check rejects a nondeterministic command, and a determinis
         collect: (value) => value.all.push(new Set([new Uint8Array([1])])),
         count: () => ++counted,
         captured: () => now(),
-        answer: () => Math.random(),
         now: () => Date.now(),
         day: () => new Date().toISOString().slice(0, 10),
         hour: () => Date().slice(0, 18),
@@ -24,6 +33,7 @@ test('the determinism check rejects a nondeterministic command, and a determinis
         sign: (value, bytes: Buffer) => value.all.push(bytes.toString('hex')),
       },
       reads: { all: (value) => value.all },
+      protocol: multiPaxos({ format }),
     },
     appliedTwice(),
   );
@@ -36,13 +46,23 @@ test('the determinism check rejects a nondeterministic command, and a determinis
     logs,
   );
   onTestFinished(() => node.stop());
-  const client = node.of(notes);
+  return node.of(notes);
+};
+
+test('the determinism check accepts any drafted command, and does not repeat it', async () => {
+  const client = await startNotes();
+  const before = counted;
+  expect([await client.count(), await client.count()]).toEqual([before + 1, before + 2]);
+});
+
+test('the determinism check rejects a nondeterministic command that every replica runs, and a deterministic one takes effect once', async () => {
+  const client = await startNotes(11);
   expect(await client.add('one')).toBe(1);
   for (const name of ['stamp', 'count', 'captured'] as const) {
     const reason = new RegExp(`the command \\["${name}"\\] (answers|leaves) .* (when it is executed again|after a restart)`);
     await expect(client[name]()).rejects.toMatchObject({ code: 'COMMAND_THREW', message: expect.stringMatching(reason) });
   }
-  for (const name of ['answer', 'now', 'day', 'hour'] as const) expect(await client[name]()).toBeDefined();
+  for (const name of ['now', 'day', 'hour'] as const) expect(await client[name]()).toBeDefined();
   expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(60_000);
   expect(await client.isDate()).toEqual([true, false]);
   expect(await client.add('two')).toBe(2);

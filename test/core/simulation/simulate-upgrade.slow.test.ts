@@ -1,4 +1,4 @@
-import { replicated, state, stateMachine } from '@synod/core';
+import { msgpack, replicated, state, stateMachine } from '@synod/core';
 import { simulateUpgrade, type UpgradeSimulationOptions } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { describe, expect, test } from 'vitest';
@@ -9,6 +9,11 @@ const storage: UpgradeSimulationOptions['storage'] = ({ disk }) => logStorage({ 
 const add = (value: { total: number }, by: number): number => (value.total += by);
 const old = replicated({ initial: { total: 0 }, commands: { add } });
 const twice = (value: { total: number }, by: number): number => add(value, 2 * by);
+
+const stateCodec = msgpack<{ total: number }>();
+const read = ({ total }: { readonly total: number }, _: 'total'): number => total;
+/** Every replica runs the commands of a state with its own codec. */
+const replayed = (apply: typeof add) => state({ initial: { total: 0 }, stateCodec, apply, read });
 
 const SETTING: UpgradeSimulationOptions = { storage, command: (random) => ['add', random.between(1, 9)], runs: 3, duration: 3000 };
 
@@ -39,14 +44,17 @@ describe('simulateUpgrade', () => {
     expect(await simulateUpgrade(first, second, SETTING)).toEqual({ verdict: 'passed', seed: 3 });
   });
 
-  test('detects a change without a new version, and reports the command and both results', async () => {
+  test('passes an edited command of a value, which only one replica runs', async () => {
     const now = replicated({ initial: { total: 0 }, commands: { add: twice } });
-    expect(await simulateUpgrade(old, now, SETTING)).toMatchObject({
+    expect(await simulateUpgrade(old, now, SETTING)).toEqual({ verdict: 'passed', seed: 3 });
+  });
+
+  test('detects a change without a new version, and reports the command and both results', async () => {
+    const command: UpgradeSimulationOptions['command'] = (random) => random.between(1, 9);
+    expect(await simulateUpgrade(replayed(add), replayed(twice), { ...SETTING, command })).toMatchObject({
       verdict: 'violated',
       invariant: 'SameAnswers',
-      what: expect.stringMatching(
-        /slot \d+: \w, with the (old|new) program, answers \["add",\d\] with \d+, and \w, with the (old|new) program,/,
-      ),
+      what: expect.stringMatching(/slot \d+: \w, with the (old|new) program, answers \d with \d+, and \w, with the (old|new) program,/),
       seed: expect.any(Number),
     });
   });
@@ -88,10 +96,8 @@ describe('simulateUpgrade', () => {
   });
 
   test('detects a changed old rule in a program defined with `state`', async () => {
-    const first = state({ initial: { total: 0 }, apply: add, read: ({ total }, _: 'total') => total });
-    const changed = state({ initial: { total: 0 }, apply: twice, read: ({ total }, _: 'total') => total });
-    const now = state({ version: 2, before: changed, migrate: (value) => value, apply: twice, read: ({ total }, _: 'total') => total });
+    const now = state({ version: 2, before: replayed(twice), migrate: (value) => value, stateCodec, apply: twice, read });
     const command: UpgradeSimulationOptions['command'] = (random) => random.between(1, 9);
-    expect(await simulateUpgrade(first, now, { ...SETTING, command })).toMatchObject({ invariant: 'SameAnswers' });
+    expect(await simulateUpgrade(replayed(add), now, { ...SETTING, command })).toMatchObject({ invariant: 'SameAnswers' });
   });
 });

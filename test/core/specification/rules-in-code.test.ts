@@ -8,6 +8,7 @@ import { lateWorkSpecification } from '../../../packages/core/src/specification/
 import { outcomeSpecification } from '../../../packages/core/src/specification/calls/outcome-specification.js';
 import { comparisonSpecification } from '../../../packages/core/src/specification/multi-paxos/comparison-specification.js';
 import { confirmationSpecification } from '../../../packages/core/src/specification/multi-paxos/confirmation-specification.js';
+import { draftSpecification } from '../../../packages/core/src/specification/multi-paxos/draft-specification.js';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
 import { lateCommandsSpecification } from '../../../packages/core/src/specification/multi-paxos/late-commands-specification.js';
 import { logTimeSpecification } from '../../../packages/core/src/specification/multi-paxos/log-time-specification.js';
@@ -102,6 +103,12 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
     rules: rulesOf(confirmationSpecification(0)),
     in: [`${MULTI_PAXOS}/learner/confirmation`, `${MULTI_PAXOS}/acceptor/witness.ts`],
   },
+  drafts: {
+    rules: rulesOf(draftSpecification([])),
+    in: [MULTI_PAXOS, 'core/src/replication', 'fast-paxos/src/log'],
+    // The first is a rule of call outcomes. The others hold because a reply is the outcome of executing a slot.
+    except: ['apply: its batch has not been executed', 'pass', 'reply'],
+  },
   'comparing states': { rules: rulesOf(comparisonSpecification([])), in: [`${MULTI_PAXOS}/learner/divergence`] },
   'repairing states': { rules: rulesOf(repairSpecification([])), in: [MULTI_PAXOS] },
   'forwarded register requests': {
@@ -124,13 +131,22 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
   },
 };
 
+/** Specifications share the names of some actions, so a comment may cite the rule of another one. */
+const ALL_RULES = new Set(
+  Object.values(IMPLEMENTATIONS)
+    .flatMap(({ rules }) => rules)
+    .map((rule) => rule.join(': ')),
+);
+
 test.each(Object.entries(IMPLEMENTATIONS))(
   'the comments in the code cite exactly the specification rules of %s',
   (_, { rules, in: paths, except = [] }) => {
     const actions = [...new Set(rules.map(([action]) => action))].join('|');
+    const own = new Set(rules.map((rule) => rule.join(': ')));
     const named = paths
       .flatMap(sourcesIn)
-      .flatMap((text) => [...text.matchAll(new RegExp(`// Spec rule "((?:${actions}): .*)"$`, 'gm'))].map(([, rule]) => rule));
+      .flatMap((text) => [...text.matchAll(new RegExp(`// Spec rule "((?:${actions}): .*)"$`, 'gm'))].map(([, rule]) => rule as string))
+      .filter((rule) => own.has(rule) || !ALL_RULES.has(rule));
     const enforced = rules
       .filter(([action, rule]) => !except.includes(action) && !except.includes(`${action}: ${rule}`))
       .map((rule) => rule.join(': '));

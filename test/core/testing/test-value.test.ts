@@ -43,10 +43,10 @@ test('a call fails with the code that a client would get, and is rolled back', (
   expect(bank.add({ name: 'ada', amount: 1 })).toBe(1);
 });
 
-test('with a fixed clock, time and randomness are reproducible, and time never decreases', () => {
+test('a command sees the time of the given clock, which never decreases', () => {
   let time = 1000;
-  const [one, two] = [testValue(v1, { now: () => time }), testValue(v1, { now: () => time })];
-  expect(one.stamp()).toEqual({ ...two.stamp(), time: 1000 });
+  const one = testValue(v1, { now: () => time });
+  expect(one.stamp()).toEqual({ drawn: expect.any(Number), time: 1000 });
   time = 500;
   expect(one.stamp().time).toBe(1000);
 });

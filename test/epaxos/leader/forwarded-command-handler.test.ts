@@ -292,7 +292,7 @@ describe('a guest whose host does not reply', () => {
 
 test('a command that reaches its host after its deadline never takes effect, and a retry reports that', () => {
   const values = state({ initial: { value: '' }, apply: (all, value: string) => (all.value = value), read: ({ value }) => value });
-  const served = group('values', epaxos(values, undefined, { confirm: false }));
+  const served = group('values', epaxos(values));
   // x is a client of the cluster: members lead its commands.
   const cluster = new VirtualCluster({ parts: [served], network: calm, disk: quickDisk }).startAll(['a', 'b', 'c', 'x']);
   const at = (node: string) => cluster.node(node).of(served);

@@ -8,7 +8,7 @@ import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 /** Node c has lost its disk, so it cannot vote and forwards its commands. One of them has completed. */
 const answeredByOthers = () => {
-  const counts = group('totals', epaxos(totals, undefined, { confirm: false }));
+  const counts = group('totals', epaxos(totals));
   const cluster = new VirtualCluster({
     parts: [counts],
     network: { ...calm, delay: always(1) },

@@ -25,7 +25,7 @@ const bank = {
 
 /** Runs the transfers on one node with `checkedKeys()`, and returns the balance of x or the error. */
 const outcomeOf = async (keys: Keys<Transfer, string>, ...transfers: readonly Transfer[]): Promise<string> => {
-  const accounts = group('accounts', epaxos(state(bank), keys, { confirm: false }), checkedKeys());
+  const accounts = group('accounts', epaxos(state(bank), keys), checkedKeys());
   const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [accounts], mayFail: true }).startAll();
   const client = cluster.node('a').of(accounts);
   try {

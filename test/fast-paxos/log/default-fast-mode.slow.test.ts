@@ -12,8 +12,6 @@ const EQUAL = equidistant(3, 2 * DELAY_MS);
 const UNEQUAL = inRegions('virginia', 'ohio', 'oregon');
 const LARGE_BYTES = 70_000;
 const SLOW = 'the fast quorum is slow';
-/** For measuring the delays of consensus alone. The confirmation of writes adds its own. */
-const UNCONFIRMED = { confirm: false };
 
 const pathOf = ({ status }: WideAreaCluster): unknown => status.fastClosedReason ?? (status.fast === true && 'open');
 
@@ -41,7 +39,7 @@ describe.each(SCENARIOS)('$title', (scenario) => {
 
 describe('sustained contention', () => {
   test('costs one ballot and at most 1.1 times the latency of Multi-Paxos, and the path reopens afterwards', () => {
-    const [classic, cluster] = [new WideAreaCluster(EQUAL, multiPaxos(UNCONFIRMED)), new WideAreaCluster(EQUAL, fastPaxos(UNCONFIRMED))];
+    const [classic, cluster] = [new WideAreaCluster(EQUAL, multiPaxos()), new WideAreaCluster(EQUAL, fastPaxos())];
     const before = roundOf(cluster);
     const load = (target: WideAreaCluster): number => target.measure([...'abcabc'], { durationMs: 8000, pauseMs: 2 });
     expect(load(cluster) / load(classic)).toBeLessThanOrEqual(1.1);
@@ -50,18 +48,19 @@ describe('sustained contention', () => {
     expect([pathOf(cluster), delaysAt(cluster, 'c')]).toEqual(['open', 2]);
   });
 
+  // Until the path closes, each loser of a collision must be drafted again. Format 11 has no drafts.
   test.each([
-    ['virginia', 'oregon'],
-    ['oregon', 'tokyo'],
-  ])('between only %s and %s of five regions also closes the path once', (...callers) => {
+    ['virginia', 'oregon', 11, 1.1],
+    ['oregon', 'tokyo', 11, 1.1],
+    ['virginia', 'oregon', 12, 1.15],
+    ['oregon', 'tokyo', 12, 1.15],
+  ])('between only %s and %s of five regions also closes the path once, in format %i', (one, other, format, maxRatio) => {
+    const [callers, settings] = [[one, other], { format, confirm: false }];
     const regions = inRegions('virginia', 'oregon', 'ireland', 'frankfurt', 'tokyo');
-    const [classic, cluster] = [
-      new WideAreaCluster(regions, multiPaxos(UNCONFIRMED)),
-      new WideAreaCluster(regions, fastPaxos(UNCONFIRMED)),
-    ];
+    const [classic, cluster] = [new WideAreaCluster(regions, multiPaxos(settings)), new WideAreaCluster(regions, fastPaxos(settings))];
     const before = roundOf(cluster);
     const load = (target: WideAreaCluster): number => target.measure(callers, { durationMs: 15_000, pauseMs: 2 });
-    expect(load(cluster) / load(classic)).toBeLessThanOrEqual(1.1);
+    expect(load(cluster) / load(classic)).toBeLessThanOrEqual(maxRatio);
     expect(roundOf(cluster) - before).toBe(1);
   });
 
@@ -77,7 +76,7 @@ describe('the latency of the fast quorum', () => {
   test('closes the path, does not change it between the limits, and reopens it', () => {
     let farMs = 60;
     const deployment = withFar({ ...EQUAL, clients: ['client'] }, ['c'], () => farMs);
-    const cluster = new WideAreaCluster(deployment, fastPaxos(UNCONFIRMED));
+    const cluster = new WideAreaCluster(deployment, fastPaxos());
     const pathAt = (ms: number): unknown => {
       farMs = ms;
       cluster.world.runFor(5000);
@@ -85,7 +84,7 @@ describe('the latency of the fast quorum', () => {
     };
     expect([85, 200, 85].map(pathAt)).toEqual(['open', SLOW, SLOW]);
     expect([cluster.status.fast, delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual([false, 4, 4]);
-    expect([pathAt(60), delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual(['open', 2, 3]);
+    expect([pathAt(60), delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual(['open', 2, 4]);
   });
 
   test('is measured again after lost heartbeats, and the status names each stage', () => {
@@ -146,9 +145,10 @@ describe('large batches', () => {
   test.each([
     ['a', 2],
     ['b', 2],
-    ['client', 3],
+    // A client has no replica that could draft its batch.
+    ['client', 4],
   ])('from %s close the path before the votes copy them, until they cease', (node, delays) => {
-    const cluster = new WideAreaCluster({ ...equidistant(5, 2 * DELAY_MS), clients: ['client'] }, fastPaxos(UNCONFIRMED));
+    const cluster = new WideAreaCluster({ ...equidistant(5, 2 * DELAY_MS), clients: ['client'] }, fastPaxos());
     expect(copiesOf(cluster, node, LARGE_BYTES)).toBeLessThanOrEqual(5);
     expect(pathOf(cluster)).toBe('batches are large');
     cluster.world.runFor(10_100);
@@ -156,7 +156,7 @@ describe('large batches', () => {
   });
 
   test('take two delays below a raised largeBatchBytes', () => {
-    const cluster = new WideAreaCluster(EQUAL, fastPaxos({ ...UNCONFIRMED, fast: { largeBatchBytes: 100_000 } }));
+    const cluster = new WideAreaCluster(EQUAL, fastPaxos({ fast: { largeBatchBytes: 100_000 } }));
     expect([delaysAt(cluster, 'b', LARGE_BYTES), pathOf(cluster)]).toEqual([2, 'open']);
   });
 
@@ -170,11 +170,11 @@ describe('a custom policy', () => {
 
   test('that ignores the measurements keeps the path open for a slow quorum and for large batches', () => {
     expect(pathOf(new WideAreaCluster(UNEQUAL, fastPaxos(), collisionsOnly))).toBe('open');
-    expect(delaysAt(new WideAreaCluster(EQUAL, fastPaxos(UNCONFIRMED), collisionsOnly), 'b', LARGE_BYTES)).toBe(2);
+    expect(delaysAt(new WideAreaCluster(EQUAL, fastPaxos(), collisionsOnly), 'b', LARGE_BYTES)).toBe(2);
   });
 
   test('receives large batches through the leader if largeBatchBytes is set', () => {
-    const cluster = new WideAreaCluster(EQUAL, fastPaxos({ ...UNCONFIRMED, fast: { largeBatchBytes: 1000 } }), collisionsOnly);
+    const cluster = new WideAreaCluster(EQUAL, fastPaxos({ fast: { largeBatchBytes: 1000 } }), collisionsOnly);
     expect([delaysAt(cluster, 'b', 2000), pathOf(cluster)]).toEqual([4, 'open']);
   });
 

@@ -89,7 +89,7 @@ test('Multi-Paxos neither opens nor restores the data of Fast Paxos, of founding
         tap(() => follow(storage.close())),
       );
     return restoreNode(
-      { self: 'a', name: 'new', cluster: cluster.topology, confirm: () => true },
+      { self: 'a', name: 'new', cluster: cluster.topology, confirm: () => true, confirmFewerVoters: true },
       [{ label: node, read }],
       memoryStorage(),
       part,

@@ -8,8 +8,6 @@ import { mean, WideAreaCluster } from '../../simulator/src/regions/wide-area-clu
 const LOCAL = equidistant(3, 1);
 const SLOW = 'the fast quorum is slow';
 const TIMEOUTS = 'too many fast rounds time out';
-/** For measuring the delays of consensus alone. The confirmation of writes adds its own. */
-const UNCONFIRMED = { confirm: false };
 
 const pathOf = ({ status }: WideAreaCluster): unknown => status.fastClosedReason ?? (status.fast === true && 'open');
 const roundOf = ({ status }: WideAreaCluster): number => Number.parseInt(String(status.ballot), 10);
@@ -122,10 +120,7 @@ test('an idle group appends nothing while a slow link keeps the path closed', ()
 
 test('a member that is cut off from one acceptor writes through the leader, and the path stays open for the others', () => {
   const deployment = equidistant(3, 20);
-  const [classic, cluster] = [
-    new WideAreaCluster(deployment, multiPaxos(UNCONFIRMED)),
-    new WideAreaCluster(deployment, fastPaxos(UNCONFIRMED)),
-  ];
+  const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];
   const before = roundOf(cluster);
   const heal = cluster.world.network.partition(['b'], ['c']);
   trickle(cluster, 'b', 1500);
@@ -147,10 +142,7 @@ test('with confirmation, such a member writes in about one and a half times the 
 
 test('the loss of all proposals to one acceptor is retried ever more rarely, and not reported as collisions', () => {
   const deployment = { ...equidistant(3, 20), tracesMessages: true };
-  const [classic, cluster] = [
-    new WideAreaCluster(deployment, multiPaxos(UNCONFIRMED)),
-    new WideAreaCluster(deployment, fastPaxos(UNCONFIRMED)),
-  ];
+  const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];
   const before = roundOf(cluster);
   const { network } = cluster.world;
   network.limitFrames(['b', 'c'], 0, 'lost', { kind: 'fastPropose' });

@@ -1,7 +1,7 @@
 import { exitOnBrokenPipe, exitWithError, numberFrom, onlyOptions } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { measureOverNats } from './over-nats.js';
 import { COMPARED, costsOf } from './protocol-costs.js';
-import { confirmationTable, latencyTable, trafficTable } from './regions/regional-costs.js';
+import { latencyTable, trafficTable } from './regions/regional-costs.js';
 
 const HELP = `npm run compare -- [--nats | --regions] [--seconds N]
 
@@ -13,8 +13,7 @@ With --nats, measures instead the latency of Speculative Paxos and Multi-Paxos a
 seconds each (default: 6).
 
 With --regions, compares instead Multi-Paxos and Fast Paxos between cloud regions, in virtual time: the mean latency of writes during N
-seconds (default: 6), how many times a command crosses the network, and the message delays of a write. Figures in parentheses are
-for confirm: false.
+seconds (default: 6), and how many times a command crosses the network.
 `;
 
 const COLUMNS = ['nodes', 'protocol', 'leader', 'others', 'same key', 'frames', 'syncs', 'outage ms'];
@@ -51,8 +50,6 @@ try {
     for (const row of latencyTable(1000 * seconds)) console.log(row);
     console.log();
     for (const row of trafficTable()) console.log(row);
-    console.log();
-    for (const row of confirmationTable()) console.log(row);
   } else if (given.nats) {
     const measured = await measureOverNats(seconds);
     console.log(line(['nodes', 'protocol', 'leader ms', 'others ms', 'commands', 'taken back']));

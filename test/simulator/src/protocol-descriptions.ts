@@ -7,7 +7,9 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'multi-paxos-locks': 'locks with leases',
   'multi-paxos-on-disk': 'the list, which each node keeps on its disk itself, beside the log',
   'multi-paxos-upgraded': 'the list, in a log of format 11. During the faults, newer nodes replace the old ones, and the log is upgraded',
-  'multi-paxos-values': 'the list as a replicated value. A tenth of the commands throw, and a few overflow the stack of one node',
+  'multi-paxos-values':
+    'the list as a replicated value whose commands never repeat. A tenth throw, and a few are large or overflow the stack of one node',
+  'multi-paxos-values-confirmed': 'the same with repeatable commands in log format 11, whose writes a majority confirms',
   'multi-paxos-throws': 'the list, whose custom state machine throws at some commands',
   'multi-paxos-versions': 'the same, while nodes get a program with the next version of the state machine, and some roll back',
   'multi-paxos-members': 'the list, while members are added, removed and replaced, get other roles and quorums, and lose their disks',
@@ -40,6 +42,7 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'fast-paxos': 'the list with Fast Paxos, on nodes that play every role',
   'fast-paxos-members': 'the same, while members are added, removed and replaced, and lose their disks',
   'fast-paxos-interrupted': 'the list with Fast Paxos. Leaders are partitioned during fast votes, whose slots the next ballot uses again',
+  'fast-paxos-values': 'like multi-paxos-values, with Fast Paxos',
   'fast-paxos-watches': 'the list with watches on every node',
   'fast-paxos-regions': 'like multi-paxos-regions, with Fast Paxos',
   'fast-paxos-apart':

@@ -31,7 +31,7 @@ import { roomsOn } from './subjects/rooms.js';
 import { speculativeListOn } from './subjects/speculative-paxos.js';
 import { storeOn } from './subjects/store.js';
 import { withLowStreamThresholds } from './subjects/streams.js';
-import { valueListOn } from './subjects/value-lists.js';
+import { confirmedValueListOn, valueListOn } from './subjects/value-lists.js';
 import { throwingListOn, versionedListOn } from './subjects/versioned-lists.js';
 import { anyQuery, watched } from './subjects/watched-lists.js';
 
@@ -48,6 +48,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'multi-paxos-on-disk': (nodes) => listOnDisk(colocated(nodes)),
   'multi-paxos-upgraded': (nodes) => upgradedListOn(colocated(nodes)),
   'multi-paxos-values': (nodes) => valueListOn(colocated(nodes)),
+  'multi-paxos-values-confirmed': (nodes) => confirmedValueListOn(colocated(nodes)),
   'multi-paxos-throws': (nodes) => throwingListOn(colocated(nodes)),
   'multi-paxos-versions': (nodes) => versionedListOn(colocated(nodes)),
   'multi-paxos-members': (nodes) => changingListOn(colocated(nodes)),
@@ -76,6 +77,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'fast-paxos': (nodes) => fastListOn(colocated(nodes)),
   'fast-paxos-members': (nodes) => changingFastListOn(colocated(nodes)),
   'fast-paxos-interrupted': (nodes) => interruptedFastListOn(colocated(nodes)),
+  'fast-paxos-values': (nodes) => valueListOn(colocated(nodes), FAST_PAXOS),
   'fast-paxos-watches': (nodes) => watched(fastListOn(colocated(nodes))),
   'fast-paxos-regions': (nodes) => regionalFastListOn(colocated(nodes)),
   'fast-paxos-apart': (nodes) => {

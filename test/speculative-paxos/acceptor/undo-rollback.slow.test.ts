@@ -71,21 +71,18 @@ const runLoad = (served: Totalled) => {
 };
 
 test('a state machine with "undo" rolls commands back one by one, and its state is never copied', () => {
-  const { answers, takenBack } = runLoad(group('totals', speculativePaxos(totals(exactly), { confirm: false })));
+  const { answers, takenBack } = runLoad(group('totals', speculativePaxos(totals(exactly))));
   expect(answers).toEqual([TOTAL, TOTAL, TOTAL]);
   expect(takenBack).toBeGreaterThan(0);
   expect(copies).toBe(0);
 });
 
 test('an "undo" that restores the state exactly passes the simulator’s check', () => {
-  const { answers } = runLoad(group('totals', speculativePaxos(totals(exactly), { confirm: false }), checkedUndo()));
+  const { answers } = runLoad(group('totals', speculativePaxos(totals(exactly)), checkedUndo()));
   expect(answers).toEqual([TOTAL, TOTAL, TOTAL]);
 });
 
 test('an "undo" that does not restore the state is detected', () => {
-  const forgetful = speculativePaxos(
-    totals(() => {}),
-    { confirm: false },
-  );
+  const forgetful = speculativePaxos(totals(() => {}));
   expect(() => runLoad(group('totals', forgetful, checkedUndo()))).toThrow(/"undo" does not restore the state/);
 });

@@ -14,6 +14,7 @@ const withoutBroadcast = (transport: Transport): Transport => ({
   inbound$: transport.inbound$,
   status$: transport.status$,
   capabilities: transport.capabilities,
+  isLocal: true,
   start: () => transport.start(),
   send: (node, frame) => transport.send(node, frame),
   stop: () => transport.stop(),
@@ -23,7 +24,7 @@ const withoutBroadcast = (transport: Transport): Transport => ({
 /** A cluster with a broker. The nodes in `old` do not receive its broadcasts. */
 class Cluster extends TotalsCluster {
   constructor(readonly old: Set<string>) {
-    super(speculativePaxos(totals, { confirm: false }), colocated(NODES), {
+    super(speculativePaxos(totals), colocated(NODES), {
       broker: true,
       parts: (id) =>
         old.has(id)

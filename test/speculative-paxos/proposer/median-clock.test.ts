@@ -51,7 +51,7 @@ describe('in a cluster', () => {
   const start = () => {
     // Each command returns its timestamp.
     const clock = state({ initial: { count: 0 }, apply: (_, __: string, { time }) => time, read: ({ count }) => count });
-    const clocks = group('clocks', speculativePaxos(clock, { confirm: false }));
+    const clocks = group('clocks', speculativePaxos(clock));
     const cluster = new VirtualCluster({ parts: [clocks], network: calm, disk: quickDisk }).startAll();
     const timeAt = (node: string): number => {
       const call = follow(cluster.node(node).of(clocks).submit$('now'));

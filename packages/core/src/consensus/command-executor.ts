@@ -1,15 +1,17 @@
 import { ByteReader, MalformedError, sameBytes } from '../encoding/byte-reader-writer.js';
 import { concatBytes } from '../encoding/concat-bytes.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
-import { ConfigurationError, MemoryFullError, messageOf, SynodError } from '../errors.js';
+import { MemoryFullError, messageOf, SynodError } from '../errors.js';
 import { applyFailedMessage } from '../replication/apply-errors.js';
 import { bugFramesOf, linkFrames } from '../replication/bug-stacks.js';
 import { queryFailureText } from '../replication/client-types-and-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
 import { describeCommands } from '../replication/describe-commands.js';
+import { FORMATLESS } from '../replication/format-rules.js';
 import { initialSnapshotOf } from '../replication/initial-snapshot.js';
 import type { LogPosition, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
+import { withFormat12Globals } from '../replication/values/command-globals.js';
 import { plainData } from '../replication/values/plain-data-codec.js';
 import { unwrapManagedState } from '../replication/versioned-machine.js';
 import type { ClientPort } from '../wiring/protocol.js';
@@ -56,18 +58,6 @@ export class ExecutionError extends SynodError {
 export const isReplicatedValue = (machine: StateMachine): boolean => unwrapManagedState(machine) !== undefined;
 
 /**
- * Throws `ConfigurationError` (`BAD_OPTION`) if a protocol that cannot confirm writes is given a value whose writes `multiPaxos` would
- * confirm, unless its option `confirm` is false. `usage` is a call with that option.
- */
-export const requireOptOutOfConfirmation = (machine: StateMachine, confirm: boolean, protocol: string, usage: string): void => {
-  if (!confirm || unwrapManagedState(machine)?.isTracked !== true) return;
-  throw new ConfigurationError(
-    'BAD_OPTION',
-    `${protocol} cannot have a majority confirm the writes of a value, so a command that differs between nodes can lose an acknowledged write. Use multiPaxos() or fastPaxos(), or accept that with ${usage}`,
-  );
-};
-
-/**
  * Returns true for the engine's own error about the stack or memory. Such an error stops the node, at each replay too, so the test must not
  * match an application's error that only quotes or wraps one. Earlier releases have refused those commands and continued.
  */
@@ -82,6 +72,20 @@ const INITIAL_DIGEST_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('ini
 
 /** Precedes either mark in the upgrade command of a group that starts with the rules of log format 11 for keys, instances and fields. */
 const STRICT_RULES_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('strict rules'));
+
+/**
+ * Precedes all other payloads of an upgrade command to value format 12. It also replaces `UPGRADED_MARK` in the snapshots from then on, which
+ * earlier releases reject.
+ */
+const FORMAT_12_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('value format 12'));
+
+/** Returns the payloads of the command that upgrades a value to `format`. `initial` is the result of `initialChunksOf` in a new group. */
+export const upgradePayloads = (format: number, initial: readonly Uint8Array[]): readonly Uint8Array[] =>
+  format === FORMATLESS.newest ? [FORMAT_12_MARK, ...initial] : initial;
+
+/** Returns the value format to which the upgrade command with these payloads switches. */
+export const formatOfUpgrade = ([first]: readonly Uint8Array[]): number =>
+  first !== undefined && sameBytes(first, FORMAT_12_MARK) ? FORMATLESS.newest : FORMATLESS.upgraded;
 
 const digestOfChunks = (chunks: readonly Uint8Array[]): Uint8Array => {
   const digest = chunks.reduce((sum, chunk) => extendDigest(sum, digestBytes(chunk)), 0);
@@ -123,7 +127,7 @@ const PRISTINE_MARK = new TextEncoder().encode('pristine');
  */
 export class CommandExecutor {
   readonly #legacyCodecs: StateMachineCodecs;
-  #isUpgraded = false;
+  #format: number = FORMATLESS.before;
   /** True while the state includes no command. */
   #isPristine = true;
   /** The digest of this program's initial state. It is kept for a repeated upgrade, because rolling back commands may reorder keys. */
@@ -150,36 +154,46 @@ export class CommandExecutor {
 
   /** True once `upgrade` has switched the state machine to data format 8, which has lossless encoding and transactional commands. */
   get isUpgraded(): boolean {
-    return this.#isUpgraded;
+    return this.#format >= FORMATLESS.upgraded;
+  }
+
+  /** The value format, which is one of `FORMATLESS`. */
+  get format(): number {
+    return this.#format;
   }
 
   /** Hashes of the last command batch's results and state writes, for checking a replay. Undefined until the data format is upgraded. */
   get digest(): BatchDigest | undefined {
-    return this.#isUpgraded ? { results: this.#resultDigest, writes: this.#writeDigest } : undefined;
+    return this.isUpgraded ? { results: this.#resultDigest, writes: this.#writeDigest } : undefined;
   }
 
   /**
-   * Switches a machine defined with `replicated` or `state` to data format 8 (lossless encoding, transactional commands), unless already
-   * done. All replicas must call this between the same two commands. Returns a function that reverts the switch, once all later commands
+   * Switches a machine defined with `replicated` or `state` to data format 8 (lossless encoding, transactional commands) or 12
+   * (`formatOfUpgrade`), unless already done. All replicas must call this between the same two commands. Returns a function that reverts the switch, once all later commands
    * are undone.
    *
    * If no command precedes the switch (`isFirst`), the state is replaced with the one in the upgrade command's payloads
    * (`initialChunksOf`), so that all replicas start from the same value. Throws `ExecutionError` if they hold the digest of another value.
    */
   upgrade(payloads: readonly Uint8Array[] = [], isFirst = this.#isPristine): () => void {
-    if (this.#isUpgraded) return () => {};
+    const [before, format] = [this.#format, formatOfUpgrade(payloads)];
+    const revert = this.isUpgraded ? () => {} : this.#trackWrites(payloads.slice(format === FORMATLESS.newest ? 1 : 0), isFirst);
+    if (revert !== undefined) this.#format = Math.max(before, format);
+    return () => {
+      revert?.();
+      this.#format = before;
+    };
+  }
+
+  /** Returns undefined if the machine is not a value. */
+  #trackWrites(payloads: readonly Uint8Array[], isFirst: boolean): (() => void) | undefined {
     const isStrict = payloads[0] !== undefined && sameBytes(payloads[0], STRICT_RULES_MARK);
     const [mark, ...initial] = payloads.slice(isStrict ? 1 : 0);
     if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_STATE_MARK)) {
       this.machine.restore(initial.map((chunk) => new Uint8Array(chunk)));
       unwrapManagedState(this.machine)?.useLegacyRules();
     } else if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_DIGEST_MARK)) this.#checkInitial(initial[0] as Uint8Array);
-    const revert = unwrapManagedState(this.machine)?.upgrade(isFirst && isStrict);
-    this.#isUpgraded = revert !== undefined;
-    return () => {
-      revert?.();
-      this.#isUpgraded = false;
-    };
+    return unwrapManagedState(this.machine)?.upgrade(isFirst && isStrict);
   }
 
   #checkInitial(recorded: Uint8Array): void {
@@ -193,6 +207,14 @@ export class CommandExecutor {
 
   /** Executes one command. Throws `ExecutionError` if the state machine throws and the command cannot be refused. */
   apply(payload: Uint8Array, at: LogPosition): CallOutcome {
+    return this.#withGlobals(() => this.#apply(payload, at));
+  }
+
+  #withGlobals<Result>(run: () => Result): Result {
+    return this.#format === FORMATLESS.newest ? withFormat12Globals(run) : run();
+  }
+
+  #apply(payload: Uint8Array, at: LogPosition): CallOutcome {
     this.#isPristine = false;
     const codecs = this.#codecs;
     let command: unknown;
@@ -235,10 +257,10 @@ export class CommandExecutor {
     legacy?.track();
     // Reset the running hash of state writes, so that this batch's digest excludes writes made by rolling back earlier commands.
     managedState?.takeWriteDigest();
-    const outcomes = payloads.map((payload) => this.apply(payload, at));
+    const outcomes = this.#withGlobals(() => payloads.map((payload) => this.#apply(payload, at)));
     const lost = legacy?.settle(at.index);
     if (lost !== undefined) legacy?.warnLost(lost);
-    if (this.#isUpgraded) {
+    if (this.isUpgraded) {
       this.#resultDigest = outcomes.reduce((digest, outcome) => extendDigest(digest, digestOfOutcome(outcome)), 0) >>> 0;
       this.#writeDigest = managedState?.takeWriteDigest() ?? 0;
     }
@@ -260,11 +282,12 @@ export class CommandExecutor {
    * Takes a snapshot that later commands do not change. It yields one header chunk from each of `heads`, then the state machine's chunks.
    */
   snapshot(...heads: readonly (() => Uint8Array)[]): Iterable<Uint8Array> {
-    const [chunks, isUpgraded] = [this.machine.snapshot(), this.#isUpgraded];
+    const [chunks, isUpgraded] = [this.machine.snapshot(), this.isUpgraded];
+    const mark = this.#format === FORMATLESS.newest ? FORMAT_12_MARK : UPGRADED_MARK;
     const awaitsInitial = this.#isPristine && !isUpgraded && isReplicatedValue(this.machine);
     const snapshot = (function* () {
       for (const [i, head] of heads.entries()) yield i === 0 && awaitsInitial ? concatBytes([head(), PRISTINE_MARK]) : head();
-      if (isUpgraded) yield UPGRADED_MARK.slice();
+      if (isUpgraded) yield mark.slice();
       yield* chunks;
     })();
     if (isUpgraded) this.#openSnapshots.set(snapshot, chunks);
@@ -289,7 +312,8 @@ export class CommandExecutor {
       isPristine ||= sameBytes(reader.peek(), PRISTINE_MARK);
     }
     const first = chunks.next();
-    const isUpgraded = !first.done && sameBytes(first.value, UPGRADED_MARK);
+    const isNewest = !first.done && sameBytes(first.value, FORMAT_12_MARK);
+    const isUpgraded = isNewest || (!first.done && sameBytes(first.value, UPGRADED_MARK));
     this.machine.restore(
       (function* () {
         try {
@@ -300,11 +324,11 @@ export class CommandExecutor {
         }
       })(),
     );
-    this.#isUpgraded = false;
+    this.#format = FORMATLESS.before;
     this.#isPristine = isPristine;
     // Reapply the snapshot's data format (upgraded or legacy): restoring a versioned state machine creates a new state object that lacks
     // it.
-    if (isUpgraded) this.upgrade();
+    if (isUpgraded) this.upgrade(isNewest ? [FORMAT_12_MARK] : []);
     else unwrapManagedState(this.machine)?.useLegacyRules();
   }
 
@@ -315,7 +339,7 @@ export class CommandExecutor {
     } catch (error) {
       // For an argument in the lossless encoding, the client takes `failed` to mean that this replica cannot decode it, and resends it in
       // the older encoding. An upgraded replica can decode it, so it reports the query's error as `threw` instead.
-      const outcome = this.#isUpgraded && query.olderLogs?.cannotHold(payload) ? 'threw' : 'failed';
+      const outcome = this.isUpgraded && query.olderLogs?.cannotHold(payload) ? 'threw' : 'failed';
       const failure = failedOutcome(outcome, queryFailureText(error));
       linkFrames(failure.value, bugFramesOf(error));
       return failure;
@@ -323,7 +347,7 @@ export class CommandExecutor {
   }
 
   get #codecs(): StateMachineCodecs {
-    return this.#isUpgraded ? this.codecs : this.#legacyCodecs;
+    return this.isUpgraded ? this.codecs : this.#legacyCodecs;
   }
 
   #execute(command: unknown, at: LogPosition): unknown {
@@ -332,14 +356,14 @@ export class CommandExecutor {
     } catch (error) {
       // The machine's `undo` often throws for the same reason as the command would, so run the command to get its own error. An upgraded
       // machine rolls back a command that throws, so no undo function is needed then.
-      if (this.#isUpgraded) this.machine.apply(command, at);
+      if (this.isUpgraded) this.machine.apply(command, at);
       throw error;
     }
     return this.machine.apply(command, at);
   }
 
   #outcomeOf(type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome {
-    return this.#isUpgraded ? losslessCallOutcome(type, codec, result) : { outcome: 'done', value: codec.encode(result).slice() };
+    return this.isUpgraded ? losslessCallOutcome(type, codec, result) : { outcome: 'done', value: codec.encode(result).slice() };
   }
 }
 

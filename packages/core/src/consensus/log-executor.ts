@@ -63,6 +63,11 @@ export class LogExecutor {
     return this.#executor.isUpgraded;
   }
 
+  /** See `CommandExecutor.format`. */
+  get format(): number {
+    return this.#executor.format;
+  }
+
   /** Number of log entries executed so far. */
   get length(): number {
     return this.#length;

@@ -18,13 +18,21 @@ export { abortedError, checkSignal, onAbort } from '../consensus/calls/abort-sig
 export { failedOutcome, withinBytes } from '../consensus/calls/call-messages.js';
 export { LIFECYCLE_HOOKS, possibleProbe } from '../consensus/calls/probes.js';
 export { clockNow, isFresh, type RemoteClock, remoteDeadline } from '../consensus/calls/remote-deadline.js';
-export { checkOf, ExecutionError, initialChunksOf, isReplicatedValue, requireOptOutOfConfirmation } from '../consensus/command-executor.js';
+export {
+  checkOf,
+  ExecutionError,
+  formatOfUpgrade,
+  initialChunksOf,
+  isReplicatedValue,
+  upgradePayloads,
+} from '../consensus/command-executor.js';
 export { type SupportedFormat, supportedFormatWire, UpgradingAdmission } from '../consensus/enrolment/upgrading-admission.js';
 export { type DigestMessage, ExecutionDigests } from '../consensus/execution-digests.js';
 export { lowerMedian } from '../consensus/log-clock.js';
 export { placeOfLog } from '../consensus/log-executor.js';
 export { refuseFastVote, refuseUnguardedFastVotes } from '../consensus/multi-paxos/acceptor/refuse-fast-vote.js';
 export type { ResumeLearnerFeed } from '../consensus/multi-paxos/messages/acceptor.js';
+export { extendedMessage } from '../consensus/multi-paxos/messages/any-role.js';
 export type { CatchUpResponse, Decided } from '../consensus/multi-paxos/messages/learner.js';
 export { formatSlotEntries } from '../consensus/multi-paxos/messages/transcript-templates.js';
 export { type AcceptorLogDump, readAcceptorLog } from '../consensus/multi-paxos/offline/acceptor-log-dump.js';
@@ -32,6 +40,7 @@ export { productParts, productProtocol } from '../consensus/multi-paxos/product-
 export { withBuiltInRoles } from '../consensus/multi-paxos/relays.js';
 export { LossDetector, transferAllowanceMs } from '../consensus/multi-paxos/shared/loss-detector.js';
 export { type ProgramQuorums, ruleKey, type VotersAndRule, votersOf } from '../consensus/multi-paxos/shared/protocol-switch.js';
+export { ReplicaProbes } from '../consensus/multi-paxos/shared/replica-probes.js';
 export { needRoles, protocolPart, refuseDeadlines } from '../consensus/protocol-part-builder.js';
 export { RULES } from '../consensus/quorums/built-in-rules.js';
 export { groupQuorums, namedRule, nameOf, ruleOf, ruleReference } from '../consensus/quorums/rule-serialization.js';
@@ -48,6 +57,9 @@ export { entryOf } from '../consensus/synod/trace-helpers.js';
 export { describeTraceValue, synodPhrases } from '../consensus/synod/transcript-templates.js';
 export { tracesAt, tracesEntries } from '../consensus/trace-events.js';
 export { brandClass } from '../duplicate-package-support.js';
+export { type BackupCipher, decryptStates } from '../encoding/backup-encryption.js';
+export { decodeBackup, isEncryptedBackup } from '../encoding/backup-reader.js';
+export { type BackupPart, encodeBackup, FILE_HEADER_BYTES as BACKUP_HEADER_BYTES } from '../encoding/backup-writer.js';
 export { sameBytes } from '../encoding/byte-reader-writer.js';
 export { crc32 } from '../encoding/crc32.js';
 export { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
@@ -56,11 +68,13 @@ export { NativeMemory } from '../memory/native-memory.js';
 export { systemMemoryBytes } from '../memory/system-memory.js';
 export { programStateReporter } from '../node/program-probation.js';
 export { startClient } from '../node/start-client.js';
+export { areOfSameCluster, type BackupExtent, backupExtentOf } from '../operations/backup/backup-extent.js';
 export { backupChunks } from '../operations/backup/stream-backup-chunks.js';
 export { DURATION_BOUNDS } from '../operations/monitoring/duration-histogram.js';
 export { closableIterator } from '../replication/closable-iterator.js';
 export { contextOf } from '../replication/command-context.js';
 export { surplusStates } from '../replication/divergence/saved-state-retention.js';
+export { sameDraft } from '../replication/drafts/draft-encoding.js';
 export { IdempotencyTable, KEY_RECORD_BYTES, sizeOfKeyRecord } from '../replication/idempotency/idempotency-table.js';
 export {
   canonicalText,
@@ -72,6 +86,7 @@ export {
 } from '../replication/idempotency/key-rules.js';
 export { COMPLETE_CHECKSUM_FORMAT, CONFIRMED_FORMAT, SCRIPT_REPLIES_FORMAT, sameEntry, sizeOfEntry } from '../replication/log/entry.js';
 export type { QuorumRule } from '../replication/log/membership.js';
+export { type FieldPath, fieldPathsOf, newFieldPaths, parentOf } from '../replication/new-fields.js';
 export { convertForDeepEqual } from '../replication/values/deep-equal-support.js';
 export { InheritedMembers } from '../replication/values/inherited-members.js';
 export { ignoreUnhandledLateErrors, lateErrors } from '../replication/values/late-errors.js';
@@ -85,6 +100,9 @@ export type { ClosedGroupStatus, ClosedGroups, ProtocolStatus } from '../status/
 export type { LeaderGauges, LearnerGauges } from '../status/log-gauges.js';
 export type { SplitStatus } from '../status/replica-health.js';
 export { reportedGauges, SAVING_GAUGES } from '../status/reported-gauges.js';
+export { CIPHER } from '../storage/cipher-key.js';
+export { DATA_DIRECTORY } from '../storage/data-directory.js';
+export { HAS_ROOM } from '../storage/has-room-key.js';
 export { IS_NEW } from '../storage/is-new-key.js';
 export { retryIfBlocked, retryIfBlockedSync } from '../storage/retry-if-blocked.js';
 export { blockBytes } from '../storage/statfs-block-size.js';
@@ -95,6 +113,7 @@ export { transcriptOf } from '../tracing/transcript.js';
 export { ENVIRONMENT } from '../transport/environment-token.js';
 export { fitLimits } from '../transport/fit-limits.js';
 export { OPEN_ACCESS, type OpenAccess } from '../transport/open-access.js';
+export { SECRETS } from '../transport/secrets-key.js';
 export { SCOPE } from '../wiring/container-scope.js';
 export { EXTRA_SNAPSHOT_PAUSE, STATE_MACHINES, SUSPENDED_TIME, type SuspendedTime } from '../wiring/injection-tokens.js';
 export { checkOwnDirectory, createDurableDirectory, otherSpellingOf, syncDirectory } from '../wiring/state-directories.js';

@@ -77,3 +77,27 @@ export interface CheckedInitial<State, Commands> {
       : UntypedIn<Commands[keyof Commands]>
   >;
 }
+
+/** Unlike assignability in both directions, it also detects a new optional field. */
+type IsIdentical<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
+
+/** Resolves to `Name` unless the old function takes the same argument as the new one, and its result suits the new one's callers. */
+type IfChanged<Old, New, Name> = [Old, New] extends [
+  (...given: infer OldParameters) => infer OldResult,
+  (...given: infer NewParameters) => infer NewResult,
+]
+  ? [IsIdentical<OldParameters[0], NewParameters[0]>, OldResult] extends [true, NewResult]
+    ? never
+    : Name
+  : never;
+
+type ChangedNames<OldCalls, NewCalls> = {
+  [Name in keyof OldCalls & keyof NewCalls & string]: IfChanged<OldCalls[Name], NewCalls[Name], Name>;
+}[keyof OldCalls & keyof NewCalls & string];
+
+type ChangedHint<Missing> = [Missing] extends [never]
+  ? unknown
+  : { readonly [Name in Missing & string as `${Name} has another signature than before: add '${Name}' to the option changed`]: never };
+
+/** Requires that `Declared` includes each function whose signature differs between two versions. */
+export type CheckedSignatures<OldCalls, NewCalls, Declared> = ChangedHint<Exclude<ChangedNames<OldCalls, NewCalls>, Declared>>;

@@ -10,7 +10,7 @@ export interface VersionFunctions {
   readonly removes: readonly string[];
 }
 
-const OPTION_NAMES = ['version', 'activation', 'migrate', 'commands', 'reads', 'remove', 'removes'];
+const OPTION_NAMES = ['version', 'activation', 'migrate', 'commands', 'reads', 'changed', 'remove', 'removes'];
 
 const refuse = (problem: string): never => {
   throw new ConfigurationError('BAD_STATE_MACHINE', `next({ … }): ${problem}`);
@@ -46,4 +46,26 @@ export const inheritFunctions = (previous: VersionFunctions, options: unknown): 
     removes: (options.removes as readonly string[] | undefined) ?? previous.removes.filter((name) => Object.hasOwn(allCommands, name)),
     ...((previous.reads ?? options.reads) !== undefined && { reads: { ...inherited(previous.reads), ...reads } }),
   };
+};
+
+/** Validates an option that lists functions of the previous version. Throws `ConfigurationError` (`BAD_STATE_MACHINE`). */
+export const checkNames = (option: string, names: unknown, allowed: readonly string[], kind: string): readonly string[] => {
+  if (Array.isArray(names) && names.every((name) => allowed.includes(name))) return names;
+  const problem = Array.isArray(names) ? `names "${String(names.find((name) => !allowed.includes(name)))}"` : 'is not an array';
+  throw new ConfigurationError(
+    'BAD_STATE_MACHINE',
+    `replicated({ … }): ${option} ${problem}. List ${kind}: ${allowed.join(', ') || 'none'}`,
+  );
+};
+
+/** Returns the functions of a reshaped version: its own, and those of the previous version that `keep` names. */
+export const keepFunctions = (previous: VersionFunctions, { keep, ...own }: Partial<VersionFunctions> & { keep: unknown }): object => {
+  const names = Object.keys({ ...previous.commands, ...previous.reads });
+  const definedNames = Object.keys({ ...own.commands, ...own.reads });
+  const inheritable = names.filter((name) => !definedNames.includes(name));
+  const kept = checkNames('keep', keep, inheritable, 'functions of the previous version that this one does not define');
+  const { commands = {}, reads, removes } = own;
+  const remove = inheritable.filter((name) => !kept.includes(name));
+  const keptRemoves = previous.removes.filter((name) => kept.includes(name));
+  return { ...own, ...inheritFunctions(previous, { commands, reads, remove, removes: removes ?? keptRemoves }) };
 };

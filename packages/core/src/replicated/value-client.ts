@@ -2,7 +2,7 @@ import { map } from 'rxjs';
 import type { Change, ChangedState, Changes, ChangesOptions } from '../replication/change-feed-types.js';
 import type { LogClient } from '../replication/client-types-and-errors.js';
 import { closableIterator } from '../replication/closable-iterator.js';
-import { checkedConditions, READ_VERSION, WATCH, type Watchable, watchThrough$ } from '../replication/watchable.js';
+import { checkedConditions, WATCH, type Watchable, watchThrough$ } from '../replication/watchable.js';
 import type { NamedCall } from './value-client-types.js';
 
 type Log = LogClient<NamedCall, unknown, NamedCall, unknown>;
@@ -34,10 +34,9 @@ const namedChanges = (changes: ReturnType<Log['changes']>): Changes<NamedCall, u
 
 /**
  * Builds the client of a replicated value: its commands and reads by name, plus the methods and properties of the log client `log`. A
- * command or read hides a log member of the same name, and only commands and reads are enumerable. `readVersions` has the version that
- * added each read.
+ * command or read hides a log member of the same name, and only commands and reads are enumerable.
  */
-export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>, readVersions?: ReadonlyMap<string, number>): object => {
+export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>): object => {
   const members: Log & Watchable = {
     get position() {
       return log.position;
@@ -46,10 +45,7 @@ export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>, 
     submit$: (command, options) => log.submit$(namedCall(command), options),
     query: (query, options) => log.query(namedCall(query), options),
     query$: (query, options) => log.query$(namedCall(query), options),
-    [WATCH]: (read, argument, options) => {
-      const call = namedCall(read, argument);
-      return watchThrough$(log, call, { ...checkedConditions(options), [READ_VERSION]: readVersions?.get(call?.[0]) });
-    },
+    [WATCH]: (read, argument, options) => watchThrough$(log, namedCall(read, argument), checkedConditions(options)),
     changes: ((options?: ChangesOptions) => namedChanges(log.changes(options))) as Log['changes'],
     changes$: ((options?: ChangesOptions) => log.changes$(options).pipe(map(withNamedReads))) as Log['changes$'],
     changeMembers: (changes, options) => log.changeMembers(changes, options),

@@ -3,6 +3,7 @@ import { inSubscriberContext } from '../actor/async-context.js';
 import { brandClass } from '../duplicate-package-support.js';
 import { messageOf, SynodError } from '../errors.js';
 import type { ChangeSource } from './change-feed-types.js';
+import type { GroupStart } from './log/membership.js';
 
 /** The members of an `AbortSignal` that a call uses. */
 export interface CallSignal {
@@ -127,6 +128,8 @@ export interface MemberChanges {
    * @internal
    */
   readonly isApprovedJoin?: boolean;
+  /** @internal Asks the log to start new groups on its members, instead of changing them. */
+  readonly start?: GroupStart;
 }
 
 /** No response arrived in time, so the command may have taken effect, may still take effect, or may never do so. */

@@ -4,8 +4,8 @@ import type { LogPosition } from './state-machine.js';
 /** The context that a command receives in addition to its argument. */
 export interface CommandContext extends LogPosition {
   /**
-   * Like `Math.random`, with the same numbers on every replica. A value in log format 11 draws them from its group's secret. Elsewhere they
-   * follow from the slot and the time, and so are predictable.
+   * Like `Math.random`. Where every replica runs the command, all get the same numbers: from the group's secret for a value in log format 11,
+   * and otherwise from the slot and the time, which makes them predictable.
    */
   random(): number;
 }

@@ -1,4 +1,13 @@
-import { type Entry, EXACT_FORMAT, isSuperseded, SCRIPT_REPLIES_FORMAT, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from './log/entry.js';
+import {
+  CONFIRMED_FORMAT,
+  DRAFT_FORMAT,
+  type Entry,
+  EXACT_FORMAT,
+  isSuperseded,
+  SCRIPT_REPLIES_FORMAT,
+  THROWN_RESULT_FORMAT,
+  TRACKED_FORMAT,
+} from './log/entry.js';
 import type { ManagedState } from './values/managed-state.js';
 import { withTruncatedViews } from './values/typed-array-msgpack-extension.js';
 
@@ -25,6 +34,12 @@ export const needsLegacyState = (format: number | undefined): boolean => format 
 /** Returns true if values and results follow the rules that log format 12 has added. */
 export const followsFormat12 = (format = 1): boolean => format >= SCRIPT_REPLIES_FORMAT;
 
+/** Returns true if one replica runs the commands and migrations of a value that tracks its writes. */
+export const hasDrafts = (format = 1): boolean => format >= DRAFT_FORMAT;
+
+/** Returns true if a majority confirms the writes of such a value, because every replica runs its commands. */
+export const confirmsValues = (format: number): boolean => format === CONFIRMED_FORMAT;
+
 /** Executes a batch with the encoding of results that its format has. */
 export const withResultsOf = <Result>(format: number, execute: () => Result): Result =>
   followsFormat12(format) ? execute() : withTruncatedViews(execute);
@@ -41,5 +56,8 @@ export const logTimeOf = (entry: Entry, ballot: string | undefined, format: numb
 /** Returns the digest of writes as replicas compare it. Below format 10, they do not. */
 export const comparedWrites = (digest: number | undefined, format = 1): number | undefined => (isLegacyFormat(format) ? undefined : digest);
 
-/** The formats whose rules a value follows under a protocol without log formats, before and after its upgrade. */
-export const FORMATLESS = { before: EXACT_FORMAT, upgraded: TRACKED_FORMAT } as const;
+/**
+ * The formats whose rules a value follows under a protocol without log formats, before and after its upgrade. Its `newest` format adds only
+ * the globals of `withFormat12Globals`.
+ */
+export const FORMATLESS = { before: EXACT_FORMAT, upgraded: TRACKED_FORMAT, newest: SCRIPT_REPLIES_FORMAT } as const;

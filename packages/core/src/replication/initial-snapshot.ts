@@ -1,25 +1,62 @@
-import type { Random } from '../actor/random.js';
 import { StorageError } from '../errors.js';
+import { REPLAYED_DRAFT } from './drafts/draft-encoding.js';
 import { type Entry, EntryType, NEWEST_FORMAT } from './log/entry.js';
-import { type InitialSnapshot, initialPartOf } from './log/initial-state-assembler.js';
-import type { StateMachine } from './state-machine.js';
-import { SECRET_BYTES } from './values/command-environment.js';
+import { type Declaration, type InitialSnapshot, initialPartOf } from './log/initial-state-assembler.js';
+import type { LogPosition, StateMachine } from './state-machine.js';
+import { hasOwnState } from './values/wrapper-registry.js';
 import { unwrapManagedState } from './versioned-machine.js';
 
+/** The version in which a log with drafts starts. Its leader runs the migrations, since no other replica may. */
+export interface InitialVersion {
+  readonly version: number;
+  readonly at: LogPosition;
+  readonly declaration: Declaration;
+}
+
 /** Returns a lossless snapshot of a replicated value that has executed no command. Returns undefined for any other state machine. */
-export const initialSnapshotOf = (machine: StateMachine): InitialSnapshot | undefined => {
+export const initialSnapshotOf = (machine: StateMachine, start?: InitialVersion): InitialSnapshot | undefined => {
   const managed = unwrapManagedState(machine);
   if (managed === undefined) return undefined;
   const { format = NEWEST_FORMAT } = managed;
   managed.setFormat(NEWEST_FORMAT);
-  const chunks = Array.from(machine.snapshot(), (chunk) => chunk.slice());
+  const version = machine.versions?.inForce ?? 1;
+  const migrates = start !== undefined && start.version > version && managed.isTracked;
+  const isReplayed = migrates && hasOwnState(machine);
+  const snapshot = (migrates && !isReplayed ? migratedSnapshotOf(machine, start) : undefined) ?? {
+    version,
+    chunks: Array.from(machine.snapshot(), (chunk) => chunk.slice()),
+  };
   managed.setFormat(format);
-  return { version: machine.versions?.inForce ?? 1, chunks };
+  return isReplayed ? { ...snapshot, draft: REPLAYED_DRAFT } : snapshot;
 };
 
-/** Returns a new candidate for a group's secret. */
-export const drawSecret = (random: Random): Uint8Array =>
-  new Uint8Array(Uint32Array.from({ length: SECRET_BYTES / 4 }, () => random.uint32()).buffer);
+const migratedSnapshotOf = ({ versions }: StateMachine, { version, at, declaration }: InitialVersion): InitialSnapshot | undefined => {
+  try {
+    const chunks = versions?.snapshotAt?.(version, at, declaration);
+    return chunks && { version, chunks };
+  } catch {
+    // The log starts in the first version. The learners try the migration again, and report its error.
+    return undefined;
+  }
+};
+
+/** Calls `run` while a value that has executed no command follows the rules of `format`, in which its log is expected to start. */
+export const withInitialFormat = (machine: StateMachine, format: number, run: () => void): void => {
+  const managed = unwrapManagedState(machine);
+  const previous = managed?.format ?? format;
+  managed?.setFormat(format);
+  try {
+    run();
+  } finally {
+    managed?.setFormat(previous);
+  }
+};
+
+/** Returns true if the state machine may need drafts. A node without a replica does not know the active version. */
+export const mayNeedDrafts = (machine: StateMachine): boolean => {
+  const managed = unwrapManagedState(machine);
+  return managed !== undefined && (managed.isTracked || machine.versions !== undefined);
+};
 
 /**
  * Returns the encoded fields of a value's `initial` that its log may lack, or no bytes. Returns undefined for a state machine that takes no

@@ -23,6 +23,7 @@ export const deferredMachine = (template: StateMachine, open: () => StateMachine
         known: versions.known,
         waits: versions.waits,
         needs: (command) => versions.needs(command),
+        queryNeeds: (query) => versions.queryNeeds?.(query) ?? 1,
         get inForce() {
           return current().inForce;
         },

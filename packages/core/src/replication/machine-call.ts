@@ -1,3 +1,4 @@
+import type { BatchEffects } from './drafts/draft-encoding.js';
 import type { Declaration } from './log/initial-state-assembler.js';
 import type { LogPosition } from './state-machine.js';
 
@@ -16,6 +17,8 @@ export interface MachineCall {
   readonly version?: number;
   /** Present if the call only passed this declaration to a replicated value. */
   readonly declaration?: Declaration;
+  /** Present if the call only applied these effects of a draft. */
+  readonly effects?: BatchEffects;
   readonly at: LogPosition;
   /** The indexes of the batch's commands that are skipped, also in a replay, because the state machine threw on them. */
   readonly skipped: ReadonlySet<number> | undefined;

@@ -5,6 +5,8 @@ import type { WriteTurnStatus } from '../status/replica-health.js';
 import { ApplyError, formatThrown } from './apply-errors.js';
 import type { StateArchive } from './divergence/state-archive.js';
 import type { StateRepair } from './divergence/state-repair.js';
+import { hasDrafts } from './format-rules.js';
+import { withInitialFormat } from './initial-snapshot.js';
 import { LogState } from './log/log-state.js';
 import type { LogPosition, ScratchSpace, StateMachine } from './state-machine.js';
 import type { EncodedFields } from './values/initial-fields.js';
@@ -90,11 +92,13 @@ export abstract class MachineHost extends LogState {
   }
 
   /**
-   * Dry-runs the migration to the newest version on a copy of the current state, and propagates its error. It takes twice as long as the
-   * real migration.
+   * Dry-runs the migration to the newest version on a copy of the current state, and propagates its error. Unless it will be drafted, it
+   * takes twice as long as the real migration. `initialFormat` is the format in which an empty log is expected to start.
    */
-  tryNewestVersion(): void {
-    this.machine.versions?.tryNewest({ index: this.next, time: this.time });
+  tryNewestVersion(initialFormat = 1): void {
+    const trial = (): void => this.machine.versions?.tryNewest({ index: this.next, time: this.time });
+    if (this.next === 0 && hasDrafts(initialFormat)) withInitialFormat(this.machine, initialFormat, trial);
+    else trial();
   }
 
   /**

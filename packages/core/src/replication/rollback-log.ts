@@ -1,3 +1,4 @@
+import { applyEffects } from './drafts/apply-effects.js';
 import { needsLegacyState } from './format-rules.js';
 import type { MachineCall } from './machine-call.js';
 import { restoringOf } from './machine-forwarding.js';
@@ -162,6 +163,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     const dependsOnFormat = call.version !== undefined || call.format !== undefined;
     if (dependsOnFormat) this.#applyFormat(call.format);
     if (call.payload !== undefined) this.replayCommands(call.payload, call);
+    else if (call.effects !== undefined) applyEffects(unwrapManagedState(this.machine), call.effects, call.at.time);
     else if (call.declaration !== undefined) unwrapManagedState(this.machine)?.declare?.(call.declaration, call.at.index);
     else if (call.version === undefined) this.machine.advance?.(call.at.time);
     else this.machine.versions?.switchTo(call.version, call.at);
@@ -287,7 +289,8 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   }
 }
 
-const retainedBytesOf = ({ payload }: MachineCall): number => CALL_OVERHEAD_BYTES + (payload?.length ?? 0);
+const retainedBytesOf = ({ payload, effects }: MachineCall): number =>
+  CALL_OVERHEAD_BYTES + (payload?.length ?? effects?.writes.reduce((sum, { length }) => sum + length, effects.results.length) ?? 0);
 
 /** A copy of a state, collected while its snapshot is being read. */
 class StateCopy {

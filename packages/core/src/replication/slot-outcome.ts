@@ -9,6 +9,8 @@ export type SlotOutcome =
    */
   | { readonly outcome: 'executed'; readonly results: Uint8Array; readonly repeated: boolean; readonly threw?: readonly CommandFailure[] }
   | { readonly outcome: 'stale' | 'no session' | 'too many outstanding' }
+  /** The batch has no draft for the current state. It has not been executed, and needs a new draft. */
+  | { readonly outcome: 'outdated' }
   /**
    * The entry had no effect, because it came after its deadline or after a later leader had started. If it is a batch, it was not executed
    * in an earlier slot either.

@@ -28,4 +28,6 @@ export interface Version {
   readonly waits?: boolean;
   /** Returns true if the previous version does not support the command. */
   isNew?(command: unknown): boolean;
+  /** Returns true if the previous version cannot answer the query. */
+  isNewQuery?(query: unknown): boolean;
 }

@@ -15,17 +15,10 @@ export interface WatchOptions {
   readonly timeout?: number | undefined;
 }
 
-/** The key of the state machine version that has added a read. Its watch waits until that version is active. */
-export const READ_VERSION = Symbol.for('@synod/core/read version');
-
-export interface WatchConditions extends WatchOptions {
-  readonly [READ_VERSION]?: number | undefined;
-}
-
 /** Validates the options of a watch. Throws `ConfigurationError` (`BAD_OPTION`). */
-export const checkedConditions = (given: unknown): WatchConditions => {
+export const checkedConditions = (given: unknown): WatchOptions => {
   checkCallOptions(given, ['timeout'], 'watch$');
-  const conditions = (given ?? {}) as WatchConditions;
+  const conditions = (given ?? {}) as WatchOptions;
   const { timeout } = conditions;
   if (timeout === undefined || (Number.isInteger(timeout) && timeout >= 1 && timeout <= MAX_TIMER_MS)) return conditions;
   const shown = typeof timeout === 'string' ? JSON.stringify(timeout) : String(timeout);

@@ -1,6 +1,9 @@
 import { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
+import { hasDrafts } from '../replication/format-rules.js';
 import { plainCopy } from '../replication/values/plain-copy.js';
+import { hasOwnState } from '../replication/values/wrapper-registry.js';
+import { unwrapManagedState } from '../replication/versioned-machine.js';
 import { oneLine } from '../text/sanitize-line.js';
 import { STATE_MACHINE, STATE_MACHINES } from '../wiring/injection-tokens.js';
 import { contentsOf, textOf } from './canonical-string.js';
@@ -10,7 +13,7 @@ import { withShiftedClock } from './shift-global-date.js';
  * Determinism check for tests, installed as a part of a group. Each command is executed a second time, with a shifted clock, on a copy of
  * the state restored from a snapshot. If the result or the resulting state differs, `apply` throws and the command is refused
  * (`COMMAND_THREW`). The first command that depends on a clock, randomness or data outside the state is therefore caught. The cost per
- * command is proportional to the size of the state.
+ * command is proportional to the size of the state. A drafted command runs on one replica, need not be deterministic, and is not checked.
  */
 export const appliedTwice = (): ContainerModule =>
   new ContainerModule(({ onActivation }) => {
@@ -25,6 +28,8 @@ export const appliedTwice = (): ContainerModule =>
       const apply = machine.apply.bind(machine);
       const restart = (): void => copy.restore(Array.from(machine.snapshot(), (chunk) => chunk.slice()));
       machine.apply = (command, at) => {
+        const managed = unwrapManagedState(machine);
+        if (managed?.isTracked && hasDrafts(managed.format ?? 0) && !hasOwnState(machine)) return apply(command, at);
         restart();
         const copyResult = withShiftedClock(() => copy.apply(plainCopy(command).copy, at));
         const result = apply(command, at);

@@ -13,6 +13,7 @@ interface Carrier {
 
 /** The transport through which one incarnation of a node uses the simulated network. */
 export class SimulatedTransport<Network extends Carrier = Carrier> implements Transport {
+  readonly isLocal = true;
   readonly capabilities: TransportCapabilities;
   readonly #inbound = new Subject<Uint8Array>();
   readonly #status = new Subject<TransportStatus>();

@@ -1,5 +1,5 @@
 import { type ActorContext, type Address, type Admitting, assertionFailed, type Effects } from '@synod/core/consensus';
-import { type SupportedFormat, tracesAt, UpgradingAdmission } from '@synod/core/internal';
+import { type SupportedFormat, tracesAt, UpgradingAdmission, upgradePayloads } from '@synod/core/internal';
 import { ballotOwnerOf, NO_BALLOT, OWNERS_BALLOT, ownBallotAbove } from '../ballots.js';
 import { type Command, sameCommand, UPGRADE, withCopiedPayloads } from '../command.js';
 import type { AcceptorGauges } from '../gauges.js';
@@ -57,8 +57,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   /** Bytes persisted since the last checkpoint started. */
   #bytesSinceCheckpoint = 0;
   #checkpointing = false;
-  /** The instance in which this acceptor proposed the data format upgrade (`UPGRADE`), or 'done' once this node has executed an upgrade. */
-  #upgrade: number | 'done' | undefined;
+  /** The last data format upgrade (`UPGRADE`) that this acceptor has proposed. */
+  #upgrade: { readonly instance: number; readonly format: number } | undefined;
+  /** The format of the last upgrade that this node has executed, or 0. */
+  #executedFormat = 0;
 
   /**
    * `isValue` is true if the state machine was defined with `replicated` or `state`. Only such a machine needs the data format upgrade
@@ -228,20 +230,21 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   /** Records that this node's learner has executed the data format upgrade (`UPGRADE`), so that it is not proposed again. */
-  upgraded(): void {
-    this.#upgrade = 'done';
+  upgraded({ format }: { readonly format: number }): void {
+    this.#executedFormat = format;
   }
 
   #proposeUpgrade(): void {
-    const last = this.#upgrade;
-    if (last === 'done' || !this.admission.mayUpgrade) return;
+    const format = this.admission.commonFormat;
+    if (format <= this.#executedFormat) return;
+    const last = this.#upgrade?.format === format ? this.#upgrade.instance : undefined;
     // If this node has already proposed the data format upgrade, repeat it only if recovery may have decided that instance as a no-op
     // instead.
     if (last !== undefined && !isWithin(last, this.#table.skipped) && this.#table.get(last).command.type === 'upgrade') return;
-    this.#upgrade = this.#table.nextUnusedInstance(this.#self);
+    this.#upgrade = { instance: this.#table.nextUnusedInstance(this.#self), format };
     const { skipped, states } = this.#table;
     const isNewGroup = skipped.every((count) => count === 0) && [...states.values()].every(({ command }) => command.type !== 'command');
-    this.lead({ kind: 'lead', command: { ...UPGRADE, payloads: isNewGroup ? this.initialState() : [] } });
+    this.lead({ kind: 'lead', command: { ...UPGRADE, payloads: upgradePayloads(format, isNewGroup ? this.initialState() : []) } });
   }
 
   #afterCompaction(): void {

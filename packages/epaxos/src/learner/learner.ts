@@ -220,8 +220,9 @@ export class Learner implements Role<LearnerMessage> {
 
   #reportFormat(): void {
     if (!this.#isValue) return;
-    this.#gauges.valueFormat = this.#executor.isUpgraded ? 8 : 7;
-    if (this.#executor.isUpgraded) this.effects.send(this.context.address('acceptor'), { kind: 'upgraded' });
+    const { format, isUpgraded } = this.#executor;
+    this.#gauges.valueFormat = format;
+    if (isUpgraded) this.effects.send(this.context.address('acceptor'), { kind: 'upgraded', format });
   }
 
   #updateGauges(): void {

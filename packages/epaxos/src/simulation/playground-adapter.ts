@@ -108,7 +108,7 @@ export const epaxosStage: ProtocolAdapter = {
   },
   invariants: () => epaxosInvariants,
   stage: () =>
-    stagedLog(group('texts', epaxos(listsMachine(), { command: keyOf, query: () => '' }, { confirm: false })), (text, answer) =>
+    stagedLog(group('texts', epaxos(listsMachine(), { command: keyOf, query: () => '' })), (text, answer) =>
       SUM.test(text) ? `${keyOf(text)} is ${answer}` : `${text} is executed`,
     ),
 };

@@ -1,5 +1,5 @@
 import { type Entry, EntryType } from '@synod/core/consensus';
-import { sizeOfEntry } from '@synod/core/internal';
+import { sameDraft, sizeOfEntry } from '@synod/core/internal';
 import { FastTallies } from '../fast-tally.js';
 import type { FastQuorumSystem } from '../quorums.js';
 import { hasWaitingProposer, keyOf, sameValue } from './entry-helpers.js';
@@ -31,7 +31,8 @@ export class ContestedSlotTable {
   readonly #slots = new Map<number, ContestedSlot>();
   /** Keys of the batches that are proposed but not decided. */
   readonly #open = new Set<string>();
-  readonly #decided = new Set<string>();
+  /** The last decided entry's draft, by the key of its batch. */
+  readonly #decided = new Map<string, Uint8Array | undefined>();
   #bytes = 0;
 
   constructor(private readonly quorum: FastQuorumSystem) {}
@@ -50,8 +51,10 @@ export class ContestedSlotTable {
     return this.#open.has(keyOf({ session, seq }));
   }
 
+  /** Returns true if the entry has won a slot. Another draft of the same batch does not count, because it may have been outdated. */
   wasDecided(entry: Entry): boolean {
-    return this.#decided.has(keyOf(entry));
+    const key = keyOf(entry);
+    return this.#decided.has(key) && sameDraft(this.#decided.get(key), entry.draft);
   }
 
   /** Returns the state of a slot, creating it with the start time `now` if necessary. */
@@ -87,13 +90,13 @@ export class ContestedSlotTable {
     const { values, bytes } = this.#slots.get(slot) ?? { values: [], bytes: 0 };
     this.#slots.delete(slot);
     this.#bytes -= bytes;
-    if (value.type === EntryType.Batch) this.#rememberDecided(keyOf(value));
+    if (value.type === EntryType.Batch) this.#rememberDecided(value);
     for (const one of values) this.#open.delete(keyOf(one));
     return values.filter((one) => !sameValue(one, value));
   }
 
-  #rememberDecided(key: string): void {
-    this.#decided.add(key);
-    if (this.#decided.size > MAX_DECIDED_BATCHES) this.#decided.delete(this.#decided.values().next().value as string);
+  #rememberDecided(entry: Entry): void {
+    this.#decided.set(keyOf(entry), entry.draft);
+    if (this.#decided.size > MAX_DECIDED_BATCHES) this.#decided.delete(this.#decided.keys().next().value as string);
   }
 }

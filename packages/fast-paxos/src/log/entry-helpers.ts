@@ -3,7 +3,7 @@ import { sameBytes, sameEntry } from '@synod/core/internal';
 import type { Request } from '@synod/core/multi-paxos';
 
 /**
- * Returns true if two log entries count as the same value in a vote. Client batches are identified by their session and sequence number;
+ * Returns true if two log entries count as the same value in a vote. Client batches are identified by their session, sequence number and draft;
  * other entries must also have equal payloads.
  */
 export const sameValue = (a: Entry, b: Entry): boolean =>
@@ -37,6 +37,7 @@ export const entryOf = (
   learner: string,
   time: number,
   firstBallot: string | undefined,
+  draft?: Uint8Array,
 ): Entry => ({
   type: seq === 0 ? EntryType.Open : EntryType.Batch,
   time,
@@ -48,6 +49,7 @@ export const entryOf = (
   payload,
   firstBallot,
   until: firstBallot === undefined ? undefined : until,
+  draft,
 });
 
 /** Returns a map key made of a batch's session and sequence number. */

@@ -1,6 +1,13 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import type { ActorContext, Address, Admitting, Effects, NextStatePart, StatePart } from '@synod/core/consensus';
-import { initialChunksOf, isReplicatedValue, type SupportedFormat, tracesAt, UpgradingAdmission } from '@synod/core/internal';
+import {
+  initialChunksOf,
+  isReplicatedValue,
+  type SupportedFormat,
+  tracesAt,
+  UpgradingAdmission,
+  upgradePayloads,
+} from '@synod/core/internal';
 import { type Command, sizeOf, upgradeFrom } from '../command.js';
 import type { AcceptorGauges } from '../gauges.js';
 import type {
@@ -133,13 +140,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   /**
-   * Proposes the command that upgrades the state machine to data format 8, once all members support it. Also called on a timer, because a
+   * Proposes the command that upgrades the state machine to the newest data format that all members support. Also called on a timer, because a
    * view change may roll the upgrade back, or the message may be lost.
    */
   #proposeUpgrade(): void {
-    if (this.#log.isUpgraded || !this.admission.mayUpgrade) return;
+    const format = this.admission.commonFormat;
+    if (format <= this.#log.format) return;
     const initial = this.#log.history.length === 0 ? initialChunksOf(this.machine, this.options.commandBytes) : [];
-    this.request({ kind: 'request', command: upgradeFrom(initial) });
+    this.request({ kind: 'request', command: upgradeFrom(upgradePayloads(format, initial)) });
   }
 
   get #mayExecute(): boolean {
@@ -393,7 +401,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     gauges.executed = history.length;
     gauges.kept = history.length - history.first;
     gauges.takenBack = rolledBackCount;
-    if (this.#isValue) gauges.valueFormat = this.#log.isUpgraded ? 8 : 7;
+    if (this.#isValue) gauges.valueFormat = this.#log.format;
     if (!this.context.tracing) return;
     const same = this.#leadership?.matchesBeyondChosen ?? [];
     if (same.length > 0) this.effects.trace({ event: 'count', view: this.#log.viewState.view, same });

@@ -1,6 +1,6 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import { type ActorContext, assertionFailed, type CallOutcome, type Effects, type FrozenLog, LogExecutor } from '@synod/core/consensus';
-import { ExecutionDigests, placeOfLog } from '@synod/core/internal';
+import { ExecutionDigests, formatOfUpgrade, placeOfLog } from '@synod/core/internal';
 import { type Command, withCopiedPayloads } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
 import type { AcceptorGauges } from '../gauges.js';
@@ -88,6 +88,11 @@ export class SpeculativeLog {
     return this.#executor.isUpgraded;
   }
 
+  /** The data format at the end of the log. */
+  get format(): number {
+    return this.#executor.format;
+  }
+
   get isStopping(): boolean {
     return this.#finalLength !== undefined;
   }
@@ -122,7 +127,7 @@ export class SpeculativeLog {
 
   /** True if the command is a late duplicate that no proposer waits for. */
   isStale(command: Command): boolean {
-    return command.type === 'upgrade' ? this.isUpgraded : this.#executor.sessions.isStale(command);
+    return command.type === 'upgrade' ? this.format >= formatOfUpgrade(command.payloads) : this.#executor.sessions.isStale(command);
   }
 
   /** Returns this acceptor's view and its commands from slot `first` on, to send to the candidate leader in a view change. */

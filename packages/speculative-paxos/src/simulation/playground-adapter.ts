@@ -86,5 +86,5 @@ export const speculativePaxosStage: ProtocolAdapter = {
     };
   },
   invariants: () => speculativePaxosInvariants,
-  stage: () => stagedLog(group('texts', speculativePaxos(texts(), { confirm: false }))),
+  stage: () => stagedLog(group('texts', speculativePaxos(texts()))),
 };

@@ -15,6 +15,7 @@ const bareTransport = (open: Open): ContainerModule => {
     inbound$,
     status$: NEVER,
     capabilities: { maxFrameBytes: 1024 * 1024 },
+    isLocal: true,
     start: async () => {
       send = await open((frame) => inbound$.next(frame));
     },

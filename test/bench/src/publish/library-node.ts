@@ -65,8 +65,8 @@ const stateMap = (protocol: 'epaxos' | 'speculative'): Application => {
   const machine = { initial: new Map() as Values, apply: set, read: get };
   const part =
     protocol === 'epaxos'
-      ? group('map', epaxos(state(machine), { command: ([key]) => key, query: (key) => key }, { confirm: false }))
-      : group('map', speculativePaxos(state({ ...machine, undo }), { confirm: false }));
+      ? group('map', epaxos(state(machine), { command: ([key]) => key, query: (key) => key }))
+      : group('map', speculativePaxos(state({ ...machine, undo })));
   return {
     part,
     writerAt: (node, value) => {
@@ -83,9 +83,9 @@ const cells = (method: 'set' | 'setAsync'): Application => {
 
 const APPLICATIONS = {
   multiPaxos: () => replicatedMap(),
-  unconfirmedMultiPaxos: () => replicatedMap(multiPaxos({ confirm: false })),
+  confirmedMultiPaxos: () => replicatedMap(multiPaxos({ format: 11 })),
   fastPaxos: () => replicatedMap(fastPaxos()),
-  unconfirmedFastPaxos: () => replicatedMap(fastPaxos({ confirm: false })),
+  confirmedFastPaxos: () => replicatedMap(fastPaxos({ format: 11 })),
   epaxos: () => stateMap('epaxos'),
   speculativePaxos: () => stateMap('speculative'),
   customers: (): Application => ({ part: customers, writerAt: (node) => (key) => node.of(customers).visit(key, LONG_DEADLINE) }),

@@ -61,7 +61,6 @@ const TRANSPORTS: readonly (readonly [system: string, deployment: Deployment])[]
 const NETWORKS: Readonly<Record<string, Deployment>> = {
   [MULTI_PAXOS]: DEFAULT,
   '`fastPaxos`, TCP': { ...DEFAULT, application: 'fastPaxos' },
-  '`fastPaxos`, TCP, `confirm: false`': { ...DEFAULT, application: 'unconfirmedFastPaxos' },
   '`epaxos`, TCP': { ...DEFAULT, application: 'epaxos' },
   '`speculativePaxos`, NATS': { application: 'speculativePaxos', transport: 'nats' },
 };

@@ -216,8 +216,10 @@ describe('five acceptors, of which two choose and four elect', () => {
   };
   const added = (cluster: VirtualCluster, id: string) => addedTo(counters, cluster, id);
 
-  test('a write that two have chosen is not confirmed before a majority is up', () => {
-    const cluster = unstarted().startAll();
+  test('in log format 11, a write that two have chosen is not confirmed before a majority is up', () => {
+    const counters = group('counters', multiPaxos({ format: 11 }), counter);
+    const cluster = new VirtualCluster({ topology: colocated(ids), parts: [counters, few] }).startAll();
+    const added = (cluster: VirtualCluster, id: string) => addedTo(counters, cluster, id);
     const [left, ...lost] = ids.filter((id) => id !== cluster.leader()) as [string, string, string, string];
     cluster.stop(...lost);
     expect(added(cluster, left).error).toMatchObject({ code: 'UNKNOWN_OUTCOME' });
@@ -225,10 +227,8 @@ describe('five acceptors, of which two choose and four elect', () => {
     expect(added(cluster, left).value).toBe(2);
   });
 
-  test('S5: without confirmation, writes and reads survive three crashes, but the loss of the leader then blocks the election', () => {
-    const counters = group('counters', multiPaxos({ confirm: false }), counter);
-    const cluster = new VirtualCluster({ topology: colocated(ids), parts: [counters, few] }).startAll();
-    const added = (cluster: VirtualCluster, id: string) => addedTo(counters, cluster, id);
+  test('S5: writes and reads survive three crashes, but the loss of the leader then blocks the election', () => {
+    const cluster = unstarted().startAll();
     const leader = cluster.leader();
     const [left, ...lost] = ids.filter((id) => id !== leader) as [string, string, string, string];
     cluster.stop(...lost);

@@ -35,6 +35,13 @@ const inCommand = <Result>(body: () => Result): Result =>
     logger: silent,
   }).run() as Result;
 
+/** Runs `body` as a command in log format 11, where every replica runs it. */
+const inReplayedCommand = (body: () => unknown): Promise<unknown> => {
+  const value = replicated({ protocol: multiPaxos({ format: 11 }), initial: {}, commands: { run: () => body() }, reads: {} });
+  const cluster = new VirtualCluster({ parts: [value] }).startAll();
+  return cluster.settle(cluster.node('a').of(value).run());
+};
+
 describe.each([
   ['Multi-Paxos', multiPaxos],
   ['Fast Paxos', fastPaxos],
@@ -56,9 +63,9 @@ describe.each([
   });
 });
 
-test('the ids follow from the seed of a simulation, and not from the slot and the time', async () => {
+test('in log format 11, the ids follow from the seed of a simulation, and not from the slot and the time', async () => {
   const idWith = async (seed: number): Promise<string> => {
-    const value = stamps();
+    const value = stamps(multiPaxos({ format: 11 }));
     const cluster = new VirtualCluster({ parts: [value], seed }).startAll();
     return (await cluster.settle(cluster.node('a').of(value).add())).id;
   };
@@ -86,7 +93,7 @@ test('the partitions of a log draw different ids in one slot', async () => {
 });
 
 test('appliedTwice accepts a batch of commands that draw ids', async () => {
-  const value = stamps(multiPaxos(), appliedTwice()).next({});
+  const value = stamps(multiPaxos({ format: 11 }), appliedTwice()).next({});
   const cluster = new VirtualCluster({ parts: [value] }).startAll();
   expect(await cluster.settle(Promise.all([1, 2, 3].map(() => cluster.node('a').of(value).add())))).toHaveLength(3);
 });
@@ -160,18 +167,18 @@ test.each<[string, () => unknown]>([
   ['randomBytes', () => randomBytes(16)],
   ['randomInt', () => randomInt(6)],
   ['randomFillSync', () => nodeCrypto.randomFillSync(new Uint8Array(16))],
-])('%s fails in a command, and names the remedy', (name, body) => {
-  expect(() => inCommand(body)).toThrow(new RegExp(`${name}.*crypto.randomUUID`));
+])('in log format 11, %s fails in a command, and names the remedy', async (name, body) => {
+  await expect(inReplayedCommand(body)).rejects.toThrow(new RegExp(`${name}.*crypto.randomUUID`));
   expect(body).not.toThrow();
 });
 
-test('a command that refills a pool fails, and leaves the pool intact', () => {
+test('in log format 11, a command that refills a pool fails, and leaves the pool intact', async () => {
   const pool = { bytes: new Uint8Array(2048), offset: Number.NaN };
   const refill = (): void => {
     crypto.getRandomValues(pool.bytes);
     pool.offset = 0;
   };
-  expect(() => inCommand(refill)).toThrow('getRandomValues');
+  await expect(inReplayedCommand(refill)).rejects.toThrow('getRandomValues');
   expect(pool.offset).toBe(0);
   expect(new Set(pool.bytes).size).toBeGreaterThan(200);
 });

@@ -103,8 +103,9 @@ test('a large initial stays, but a node refuses a new field that exceeds command
   expect(cluster.failures.map(({ message }) => message)).toEqual([expect.stringMatching(/"another".*"migrate"/)]);
 });
 
-test('a command that reaches the log before a new field stores no NaN in it', async () => {
-  const [first, second] = [release({ likes: 0 }), release({ likes: 0, views: 0 })];
+test('in log format 11, a command that reaches the log before a new field stores no NaN in it', async () => {
+  const protocol = multiPaxos({ format: 11 });
+  const [first, second] = [release({ likes: 0 }, protocol), release({ likes: 0, views: 0 }, protocol)];
   const cluster = new VirtualCluster({ parts: [first] }).startAll();
   const leader = cluster.leader();
   const client = cluster.node(leader).of(first);

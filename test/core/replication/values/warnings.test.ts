@@ -66,7 +66,7 @@ test('ordinary data is stored without a warning', () => {
   expect(warningsOf((options) => testValue(value, options).store())).toEqual([]);
 });
 
-test('v8.serialize refuses a Set with an uncommitted deletion, and accepts its clone', () => {
+test('v8.serialize refuses a Set of the value, and accepts its clone', () => {
   const { direct, cloned, size } = testValue(
     replicated({
       initial: { tags: new Set(['x', 'y']) },
@@ -74,7 +74,7 @@ test('v8.serialize refuses a Set with an uncommitted deletion, and accepts its c
         direct: ({ tags }) => tags.delete('x') && deserialize(serialize(tags)),
         cloned: ({ tags }) => tags.delete('x') && deserialize(serialize(structuredClone(tags))),
       },
-      reads: { size: ({ tags }) => deserialize(serialize(tags)).size },
+      reads: { size: ({ tags }) => deserialize(serialize(structuredClone(tags))).size },
     }),
     { logger: silentLogger },
   );

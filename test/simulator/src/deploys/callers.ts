@@ -9,6 +9,16 @@ const CALL_OPTIONS = { deadline: 4000 };
 /** The time in ms after which a caller tries again, if its node is down or its watch or feed has ended. */
 const RETRY_MS = 200;
 
+/** The number of recent calls that may be repeated with their idempotency keys. */
+const REPEATED_CALLS = 4;
+
+interface Call {
+  readonly name: string;
+  readonly id: string;
+  /** The greatest length that was shown before its first attempt. */
+  readonly minLength: number;
+}
+
 /** Writes, reads, watches and follows the feed on each node, and passes every answer to the invariant. */
 export class Callers {
   /** `idle` callers make no calls, and `closing` ones use only the command that is the same everywhere. */
@@ -19,6 +29,7 @@ export class Callers {
   readonly closed = new Set<string>();
   readonly #random: SeededRandom;
   #calls = 0;
+  #recentCalls: readonly Call[] = [];
 
   constructor(
     private readonly cluster: DeployedCluster,
@@ -42,18 +53,36 @@ export class Callers {
       );
   }
 
+  #nextCall(node: string): Call {
+    const { share, hasKeys, hasLargeWrites } = this.cluster.scenario;
+    const random = this.#random;
+    const isClosing = this.mode === 'closing';
+    if (hasKeys && !isClosing && this.#recentCalls.length > 0 && random.chance(400)) return random.pick(this.#recentCalls);
+    const small = !isClosing && random.chance(share) ? random.pick(DIFFERING_COMMANDS) : 'append';
+    const name = hasLargeWrites && random.chance(250) ? 'fill' : small;
+    const call = { name, id: `${this.cluster.isRestored ? 'restored-' : ''}${node}${++this.#calls}`, minLength: this.shown.length };
+    this.#recentCalls = [...this.#recentCalls, call].slice(-REPEATED_CALLS);
+    return call;
+  }
+
   #write(node: string, next: () => void): void {
     const isClosing = this.mode === 'closing';
-    const name = !isClosing && this.#random.chance(this.cluster.scenario.share) ? this.#random.pick(DIFFERING_COMMANDS) : 'append';
-    const [id, minLength] = [`${this.cluster.isRestored ? 'restored-' : ''}${node}${++this.#calls}`, this.shown.length];
+    const { hasKeys } = this.cluster.scenario;
+    const { name, id, minLength } = this.#nextCall(node);
     const onReply = (receipt: unknown, source: string): void => {
       this.shown.show(source, receipt as Receipt, minLength);
+      if (hasKeys) this.shown.showOutcome(source, id, JSON.stringify(receipt));
       if (isClosing) this.#readAll(node);
     };
     const onError = (error: unknown, source: string): void => {
-      if (error instanceof RefusedError) this.shown.showAbsent(source, id);
+      if (!(error instanceof RefusedError)) return;
+      // Only an error of the command is final for its key. After another refusal, a repetition may take effect.
+      if (hasKeys && !error.message.includes(`${id} is not allowed`)) return;
+      if (hasKeys) this.shown.showOutcome(source, id, 'an error');
+      this.shown.showAbsent(source, id);
     };
-    this.#subscribe(node, 'reply', this.cluster.logOn(node).submit$([name, id], CALL_OPTIONS), onReply, next, onError);
+    const reply$ = this.cluster.logOn(node).submit$([name, id], { ...CALL_OPTIONS, ...(hasKeys && { idempotencyKey: id }) });
+    this.#subscribe(node, 'reply', reply$, onReply, next, onError);
   }
 
   #read(node: string, next: () => void): void {

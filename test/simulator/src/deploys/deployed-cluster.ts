@@ -1,8 +1,10 @@
 import { createNode, MemoryStorage, memoryStorage, type Node, restoreNode, type SynodError, topology } from '@synod/core';
+import { EntryType, type TraceEvent } from '@synod/core/consensus';
 import { between } from '@synod/core/internal/simulation';
 import { calm, type NodeParts, rough, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
-import { filter, retry, takeUntil, timer } from 'rxjs';
+import { defer, filter, retry, takeUntil, timer } from 'rxjs';
+import type { ApplyEvent } from '../../../../packages/core/dist/consensus/trace-events.js';
 import { copyFrom } from '../explore/restored.js';
 import { type Log, type Program, programOf } from './program.js';
 import { NEWCOMER, rolesOf, type Scenario, type Step } from './scenario.js';
@@ -17,6 +19,9 @@ const MAX_CRASH_POINTS = 30;
 /** Max number of elections in a history. The faults explain far fewer. */
 const MAX_ELECTIONS = 150;
 const CHANGE_RETRY_MS = 1000;
+const SWITCH_RETRY_MS = 100;
+/** The names under which the executed entries with a draft are counted, apart from batches. */
+const DRAFT_COUNTS: Readonly<Record<number, string>> = { [EntryType.Part]: 'parts', [EntryType.Barrier]: 'migrations' };
 
 /** Receives a line about a node. */
 export type Write = (node: string, line: string) => void;
@@ -31,6 +36,8 @@ export class DeployedCluster {
   readonly copies = new StateCopies();
   /** The releases that each machine has had, oldest first. */
   readonly #releases = new Map<string, number[]>();
+  /** The machines that have had a deploy. */
+  readonly #deployed = new Set([CLIENT, NEWCOMER]);
   readonly #programs = new Map<string, Program>();
 
   constructor(
@@ -46,7 +53,7 @@ export class DeployedCluster {
     this.world = new World({
       ...{ seed, nodes, cluster, network: scenario.isRough ? rough : calm, restart: between(500, 2000), mostEvents: MAX_EVENTS },
       create: (parts) => this.#create(parts),
-      mayFail: (error) => (error as SynodError).code === 'REPLAY_DIFFERS' || !scenario.confirm,
+      mayFail: (error) => scenario.format !== 12 && ((error as SynodError).code === 'REPLAY_DIFFERS' || !scenario.confirm),
     });
     const settings = this.world.random.split('settings');
     for (const node of nodes) this.#releases.set(node, [scenario.difference === 'setting' ? settings.pick([0, 0, 1, 2]) : 0]);
@@ -62,7 +69,7 @@ export class DeployedCluster {
     const { world, scenario } = this;
     for (const node of world.up) world.crash(node, 'kill');
     const copies = world.members.map((node) => copyFrom(node, world.host(node).disk.copy()));
-    const program = programOf(scenario, { release: 0, random: world.random.split('restore'), changedReplay: 'accept' });
+    const program = programOf(scenario, { release: 0, isDeployed: true, random: world.random.split('restore'), changedReplay: 'accept' });
     const storage = new MemoryStorage();
     await restoreNode({ ...RESTORED, cluster: world.cluster, confirm: () => true }, copies, memoryStorage(storage), program);
     // With the same seed, the new processes would draw the session IDs of the old ones.
@@ -75,6 +82,14 @@ export class DeployedCluster {
 
   logOn(id: string): Log {
     return (this.world.host(id).node as Node).of((this.#programs.get(id) as Program).group);
+  }
+
+  /** Requests log format 12 until every member supports it. The automatic switch would come after the history has ended. */
+  requestSwitch(): void {
+    const { world } = this;
+    defer(() => this.logOn(CLIENT).upgrade({ deadline: CHANGE_RETRY_MS }))
+      .pipe(retry({ delay: () => timer(SWITCH_RETRY_MS, world.scheduler) }), takeUntil(world.host(CLIENT).ended$))
+      .subscribe({ complete: () => this.#count('switched') });
   }
 
   /** Begins a step, and schedules its end. */
@@ -107,6 +122,7 @@ export class DeployedCluster {
     const { world } = this;
     const host = world.host(id);
     if (release !== undefined) this.#releases.get(id)?.push(release);
+    if (release !== undefined) this.#deployed.add(id);
     if (!host.up) return;
     const ended = host.ended$.subscribe(() => {
       ended.unsubscribe();
@@ -145,6 +161,7 @@ export class DeployedCluster {
     const releases = this.#releases.get(id) as number[];
     const program = programOf(this.scenario, {
       release: releases.at(-1) as number,
+      isDeployed: this.isRestored || this.#deployed.has(id),
       random: parts.random.split('program'),
       onExecuted: (execution) => this.copies.onExecuted(id, execution),
     });
@@ -173,7 +190,13 @@ export class DeployedCluster {
       if (trace.event === 'snapshotted') this.copies.onSnapshotDurable(id, Number(trace.next));
       if (trace.event === 'snapshot installed') this.copies.onSnapshotReceived(id, String(trace.from));
     });
-    // In other histories an outvoted replica is a bug, so the host stops it at this event.
+    node.trace$.subscribe((trace) => {
+      if (trace.event !== 'apply') return;
+      const { entry, refused } = trace as TraceEvent as ApplyEvent;
+      if (entry.draft !== undefined) this.#count(refused ? 'drafts outdated' : (DRAFT_COUNTS[entry.type] ?? 'drafts'));
+    });
+    if (this.scenario.format === 12) return node;
+    // Unless every replica runs the commands, an outvoted replica is a bug, so the host stops it at this event.
     const isOutvoted = ({ event }: { readonly event: string }): boolean => event === 'outvoted';
     node.trace$.pipe(filter(isOutvoted)).subscribe(() => this.#count('outvoted'));
     return Object.assign(node, { trace$: node.trace$.pipe(filter((event) => !isOutvoted(event))) });

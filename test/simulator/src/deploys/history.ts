@@ -39,6 +39,7 @@ const play = async (cluster: DeployedCluster, callers: Callers): Promise<readonl
   world.boot();
   world.runFor(STARTUP_MS);
   for (const node of cluster.serving) callers.start(node);
+  if (scenario.format === 'switch') cluster.requestSwitch();
   for (const step of scenario.steps)
     world.scheduler.schedule(() => {
       cluster.write?.('STEP', JSON.stringify(step));

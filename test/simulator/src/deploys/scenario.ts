@@ -29,6 +29,16 @@ const STEP = z.discriminatedUnion('do', [
 const SETUP = z.object({
   /** Fast Paxos, or Multi-Paxos with that kind of reads. */
   protocol: z.enum(['index', 'lease', 'quorum', 'fast']),
+  /** The log format. With `switch`, each machine has format 11 until its first deploy. */
+  format: z.literal([11, 12, 'switch']),
+  /** True if the voters have no replicas, so that the read replicas run the commands. */
+  isApart: z.boolean(),
+  /** True if the writes of some commands travel in parts. */
+  hasLargeWrites: z.boolean(),
+  /** True if calls have idempotency keys, and other nodes repeat them. */
+  hasKeys: z.boolean(),
+  /** True if each machine's first deploy brings a version with a migration. */
+  migrates: z.boolean(),
   /** The number of voters, including the witnesses. */
   nodes: z.int().min(3).max(9),
   witnesses: z.int().min(0).max(4),
@@ -44,7 +54,7 @@ const SETUP = z.object({
   isRough: z.boolean(),
   /** True if the log is truncated so early that lagging replicas need snapshots. */
   hasShortLog: z.boolean(),
-  /** True if other faults may overlap a power cut or the loss of a disk. Confirmation does not promise to survive that, so no seed draws it. */
+  /** True if other faults may overlap a power cut or the loss of a disk. Confirmation does not promise to survive that, so only format 12 draws it. */
   overlapsLoss: z.boolean(),
 });
 
@@ -60,14 +70,20 @@ export const rolesOf = ({
   nodes: voters,
   witnesses,
   readReplicas,
-}: Pick<Setup, 'nodes' | 'witnesses' | 'readReplicas'>): Record<string, readonly string[]> => {
-  const rolesAt = (i: number): readonly string[] => (i >= voters ? ['proposer', 'learner'] : i < voters - witnesses ? ['*'] : ['acceptor']);
+  isApart,
+}: Pick<Setup, 'nodes' | 'witnesses' | 'readReplicas'> & Partial<Setup>): Record<string, readonly string[]> => {
+  const voter = isApart ? ['leader', 'acceptor'] : ['*'];
+  const rolesAt = (i: number): readonly string[] => (i >= voters ? ['proposer', 'learner'] : i < voters - witnesses ? voter : ['acceptor']);
   return Object.fromEntries(nodesOf(voters + readReplicas).map((node, i) => [node, rolesAt(i)]));
 };
 
 export const drawScenario = (seed: number, overrides: Partial<Scenario> = {}): Scenario => {
   const random = new SeededRandom(seed).split('scenario');
+  const features = new SeededRandom(seed).split('features');
+  const format = overrides.format ?? features.pick([12, 12, 12, 12, 12, 12, 'switch', 11] as const);
+  const mayHave = (perMille: number): boolean => features.chance(perMille) && format === 12;
   const setup: Setup = {
+    ...{ format, isApart: mayHave(150), hasLargeWrites: mayHave(400), hasKeys: mayHave(400), migrates: mayHave(300) },
     protocol: random.pick(['index', 'index', 'lease', 'quorum', 'fast', 'fast'] as const),
     nodes: random.pick([3, 3, 5]),
     witnesses: random.pick([0, 0, 0, 0, 0, 0, 1, 2]),
@@ -78,10 +94,11 @@ export const drawScenario = (seed: number, overrides: Partial<Scenario> = {}): S
     thinkMs: random.pick([400, 1000, 2500]),
     isRough: random.chance(300),
     hasShortLog: random.chance(400),
-    overlapsLoss: false,
+    overlapsLoss: format === 12,
     ...overrides,
   };
   setup.witnesses = Math.min(setup.witnesses, Math.floor((setup.nodes - 1) / 2));
+  if (setup.isApart) setup.readReplicas = Math.max(setup.readReplicas, 2);
   return { ...setup, steps: overrides.steps ?? drawSteps(setup, random) };
 };
 
@@ -101,11 +118,17 @@ const drawSteps = (setup: Setup, random: SeededRandom): Step[] => {
   };
   const change = random.pick(['add', 'remove'] as const);
   let steps: Step[] = [
-    ...(setup.difference === 'edit' ? [...rollOut(1), ...repeat(1, () => rollOut(random.pick([0, 2])))] : []),
+    ...(setup.difference === 'edit' || setup.migrates || setup.format === 'switch'
+      ? [...rollOut(1), ...repeat(1, () => rollOut(random.pick([0, 2])))]
+      : []),
     ...repeat(3, () => ({ do: random.pick(['stop', 'kill', 'crash'] as const), nodes: some(), ...when() })),
     ...repeat(3, () => ({ do: random.pick(['isolate', 'isolate', 'mute', 'delay', 'pause'] as const), nodes: some(), ...when() })),
   ];
   if (random.chance(100)) steps.push({ do: 'kill', nodes: members, ...(random.chance(500) && { release: 3 }), ...when() });
+  if (setup.format === 12) {
+    const cut = (nodes: string[]): Step => ({ do: 'power cut', nodes, release: random.below(4), ...when() });
+    steps.push(cut(random.chance(500) ? members : some()), ...repeat(1, () => cut(some())));
+  }
   if (random.chance(250)) steps.push({ do: change, nodes: [change === 'add' ? NEWCOMER : random.pick(replicas)], ...when() });
   if (random.chance(250)) {
     const loss = { nodes: [random.pick(members)], ...when() };

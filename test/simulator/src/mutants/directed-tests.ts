@@ -9,13 +9,15 @@ export interface DirectedTest {
 
 const LOG = 'core/consensus/multi-paxos';
 const FOUNDING = 'core/cluster/identity/founding-guard.slow.test.ts';
-const FOUND_WITH = 'core/cluster/identity/found-with.slow.test.ts';
+const INIT = 'core/cluster/identity/init.slow.test.ts';
 const AUTO_JOIN = 'core/node/auto-join.slow.test.ts';
 const WHY = 'operator/command/why.slow.test.ts';
 const LEASE_RULES = 'durable-actors/claims/lease-rules.test.ts';
 const CLAIM_RULES = 'durable-actors/store/claim-rules.test.ts';
 const BAD_BUILDS = 'simulation/bad-builds.slow.test.ts';
 const DEPLOYS = 'simulation/deploy-histories.slow.test.ts';
+const DRAFTS = `${LOG}/drafts/drafts.slow.test.ts`;
+const DRAFT_CHAIN = 'core/replication/drafts/draft-chain.test.ts';
 const DAMAGED_FILES = 'durable-actors/store/damaged-files.slow.test.ts';
 const SCRUBBER = 'durable-actors/store/scrubber.slow.test.ts';
 const LEARNED = `${LOG}/acceptor/learned-entries.test.ts`;
@@ -25,19 +27,17 @@ const SWITCH_SLIPS = 'fast-paxos/switch/slips.slow.test.ts';
 
 const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] = [
   ['founds-without-asking', FOUNDING, 'and serves no empty state meanwhile'],
-  ['silence-taken-for-empty', FOUND_WITH, 'emptied nodes that start first wait'],
-  ['stale-answer-counts', FOUND_WITH, 'an earlier answer does not count'],
-  ['restored-data-adopts-an-id', FOUND_WITH, 'stops at every start beside the data of'],
+  ['silence-taken-for-empty', INIT, 'is unchanged by init on emptied voters'],
+  ['stale-answer-counts', INIT, 'an earlier answer does not count'],
+  ['restored-data-adopts-an-id', INIT, 'stops at every start beside the data of'],
   ['lone-founder-called-rarely', FOUNDING, 'is called every second'],
   ['founds-despite-a-caller', FOUNDING, 'keeps waiting while a caller'],
   ['restored-beside-its-cluster', FOUNDING, 'does not start on a restored backup'],
   ['group-founded-again', FOUNDING, 'does not found a group again'],
   ['waits-at-every-start', FOUNDING, 'and later starts do not'],
   ['client-taken-for-a-cluster', FOUNDING, 'and clients of an earlier cluster'],
-  ['rival-forgotten-by-a-restart', FOUNDING, 'stays stopped after a restart'],
-  ['rival-ignored', FOUNDING, 'stops if it has a single member, and says'],
-  ['stray-node-stops-a-cluster', FOUNDING, 'keeps serving if it has several members'],
-  ['stopped-by-any-caller', FOUNDING, 'does not count it as a member'],
+  ['founds-without-init', INIT, 'is not founded again after the loss of all disks'],
+  ['joiner-taken-for-a-founder', INIT, 'is not founded again by voters that follow'],
   ['removed-node-adds-itself', AUTO_JOIN, 'before it could replace itself'],
   ['late-replacement-undoes-a-removal', AUTO_JOIN, 'arrives after the removal'],
   ['silent-voter-admits-a-joiner', AUTO_JOIN, 'failed since the request arrived'],
@@ -80,6 +80,8 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['actor-turn-without-lease', LEASE_RULES, 'is not granted while the lease has lapsed'],
   ['actor-turn-outlives-lease', 'durable-actors/claims.slow.test.ts', 'aborts its turns before they run elsewhere'],
   ['actor-lease-counts-from-result', LEASE_RULES, 'however late its result arrives'],
+  ['actor-turn-outlives-session', 'durable-actors/claims.slow.test.ts', 'aborts its turns before they run elsewhere'],
+  ['history-lost-update-not-read', 'durable-actors/feeds.slow.test.ts', 'although updates are lost or repeated'],
   ['task-callback-survives-cancellation', 'durable-actors/tasks.test.ts', 'loses the callback that it has queued'],
   ['copy-votes', BAD_BUILDS, 'a copy of a canary is no second vote'],
   ['copy-forgotten-at-restart', BAD_BUILDS, 'a restart does not give a copy its vote'],
@@ -120,6 +122,13 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['minority-confirms', DEPLOYS, 'under Fast Paxos shows only the states of a majority'],
   ['confirmation-not-recorded', DEPLOYS, 'all killed and edited stop'],
   ['witness-holds-nothing', DEPLOYS, 'the other made beside a witness'],
+  ['parts-not-in-the-snapshot', DRAFTS, 'restarts from a snapshot between the parts'],
+  ['missed-drafts-kept', 'core/replication/drafts/drafter.test.ts', 'a pending draft that has lost to another is dropped'],
+  ['draft-applied-without-its-parts', DRAFT_CHAIN, 'only if none of its parts is missing'],
+  ['drafts-of-a-batch-taken-for-one', DRAFT_CHAIN, 'two runs of a batch give different drafts'],
+  ['barrier-outdates-nothing', DRAFT_CHAIN, 'outdates the drafts that were computed before it'],
+  ['pending-keys-ignored', DRAFTS, 'a repeated idempotency key gets the first result'],
+  ['expired-draft-proposed', DRAFTS, 'has expired while its draft was on its way'],
 ];
 
 /** The tests for the mutants that no simulated scenario is known to catch. */

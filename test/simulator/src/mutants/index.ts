@@ -8,6 +8,7 @@ import { formationMutants } from './bootstrap.js';
 import { callOutcomeMutants } from './call-outcomes.js';
 import { clientMutants } from './client.js';
 import { confirmationMutants } from './confirmation.js';
+import { draftMutants } from './drafts.js';
 import { gateMutants } from './durability-gate.js';
 import { durableActorMutants } from './durable-actors.js';
 import { epaxosMutants } from './epaxos.js';
@@ -68,6 +69,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...overloadMutants,
   ...watchMutants,
   ...confirmationMutants,
+  ...draftMutants,
 ];
 
 /** Throws a `UsageError` about `option` if there is no such mutant. */

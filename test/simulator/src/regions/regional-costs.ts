@@ -34,7 +34,6 @@ export const SCENARIOS: readonly Scenario[] = [
   { title: '500 kB at 100 Mbit/s, three nodes 15 ms apart', ...equidistant(3, 30), bytesPerMs: 12_500, commandBytes: 500_000 },
 ];
 
-const UNCONFIRMED = { confirm: false };
 const CONCURRENT_CALLERS = 16;
 const TRAFFIC_WRITES = 10;
 
@@ -42,12 +41,7 @@ const TRAFFIC_WRITES = 10;
  * Returns the mean latency in ms under each protocol. A lone caller writes at each node in turn, and several are spread over the nodes.
  * Each cluster is idle at first, so the cost of closing the fast path counts.
  */
-export const latenciesOf = (
-  scenario: Scenario,
-  callers: number,
-  durationMs: number,
-  options = UNCONFIRMED,
-): readonly [multi: number, fast: number] => {
+export const latenciesOf = (scenario: Scenario, callers: number, durationMs: number): readonly [multi: number, fast: number] => {
   const { topology, commandBytes } = scenario;
   const { nodes } = topology;
   const spread = Array.from({ length: callers }, (_, i) => nodes[i % nodes.length] as string);
@@ -55,7 +49,7 @@ export const latenciesOf = (
     callers === 1
       ? mean(nodes.map((node) => cluster.measure([node], { durationMs: durationMs / nodes.length, pauseMs: 100, commandBytes })))
       : cluster.measure(spread, { durationMs, pauseMs: 2, commandBytes });
-  return [measure(new WideAreaCluster(scenario, multiPaxos(options))), measure(new WideAreaCluster(scenario, fastPaxos(options)))];
+  return [measure(new WideAreaCluster(scenario, multiPaxos())), measure(new WideAreaCluster(scenario, fastPaxos()))];
 };
 
 /** Returns how many times a command from `node` crosses the network. */
@@ -69,33 +63,10 @@ export const copiesOf = (cluster: WideAreaCluster, node: string, commandBytes: n
 const row = (...cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
 const header = (...titles: readonly string[]): string => `${row(...titles)}\n${'|---'.repeat(titles.length)}|`;
 
-/** Returns each figure with confirmation, followed in parentheses by the figure without. */
-const bothSettings = (measure: (options: typeof UNCONFIRMED) => readonly number[]): string[] => {
-  const unconfirmed = measure(UNCONFIRMED);
-  return measure({ confirm: true }).map((figure, i) => `${Math.round(figure)} (${Math.round(unconfirmed[i] as number)})`);
-};
-
 export function* latencyTable(durationMs: number): Generator<string> {
   yield header('Mean ms of a write', 'Lone, `multiPaxos`', 'Lone, `fastPaxos`', 'Concurrent, `multiPaxos`', 'Concurrent, `fastPaxos`');
   for (const scenario of SCENARIOS)
-    yield row(
-      scenario.title,
-      ...[1, CONCURRENT_CALLERS].flatMap((callers) => bothSettings((options) => latenciesOf(scenario, callers, durationMs, options))),
-    );
-}
-
-/** The message delays of a lone write, between equidistant nodes. */
-export function* confirmationTable(): Generator<string> {
-  const oneWayMs = 30;
-  yield header('Message delays of a write', 'At the leader', 'At a follower');
-  for (const nodes of [3, 5])
-    for (const [name, protocol] of Object.entries({ multiPaxos, fastPaxos })) {
-      const delays = (options: typeof UNCONFIRMED): number[] => {
-        const cluster = new WideAreaCluster(equidistant(nodes, 2 * oneWayMs), protocol(options));
-        return ['a', 'b'].map((node) => cluster.measure([node], { durationMs: 2000, pauseMs: 100 }) / oneWayMs);
-      };
-      yield row(`\`${name}\`, ${nodes} nodes`, ...bothSettings(delays));
-    }
+    yield row(scenario.title, ...[1, CONCURRENT_CALLERS].flatMap((callers) => latenciesOf(scenario, callers, durationMs).map(Math.round)));
 }
 
 export function* trafficTable(): Generator<string> {

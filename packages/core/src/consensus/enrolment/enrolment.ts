@@ -39,6 +39,8 @@ export type EnrolmentQuorum = 'a majority' | 'either' | 'all';
  * in the same way, but nothing waits for that.
  */
 export class Enrolment {
+  /** @internal See `RecordDataDirectory.lastChosen`. */
+  lastChosen: number | undefined;
   readonly #agreed = new Set<string>();
   /**
    * The established voters among the acceptors that have registered this node's data directory. Once they are a majority of all acceptors,
@@ -247,8 +249,13 @@ export class Enrolment {
   }
 
   #sendRequest(node: string): void {
-    const { context, epochs } = this;
-    this.effects.send(context.address('acceptor', node), { kind: 'enrol', generation: context.generation, epochs });
+    const { context, epochs, lastChosen } = this;
+    this.effects.send(context.address('acceptor', node), {
+      kind: 'enrol',
+      generation: context.generation,
+      epochs,
+      ...(lastChosen !== undefined && { lastChosen }),
+    });
   }
 
   #scheduleRetry(delayMs: number): void {
@@ -274,4 +281,11 @@ const staleDataError = ({ self: { node, group } }: ActorContext, last: DataEpoch
   new StorageError(
     'OLD_DATA',
     `the data of node ${node} is an old copy: it lacks the node's later promises and votes (in group ${group} the data ends in epoch ${last.epoch}, and does not contain the epoch ${epoch} that ${by} has on record). The node must not vote, or acknowledged commands could be lost; the other nodes serve without it. Restore its newest data. If that is lost or also rejected, start the node with an empty directory and replace it (docs/membership.md). Only if a majority of the nodes stops with this error and has no newer data, restore a new cluster from the copies (docs/backup.md)`,
+  );
+
+/** The error of a node whose data has a chosen entry that the other voters have lost, and replaced. */
+export const forkedLogError = (slot: number): StorageError =>
+  new StorageError(
+    'OLD_DATA',
+    `the data of this node has another entry in slot ${slot} than the other nodes have chosen, so some nodes run on old copies, such as volume snapshots of different moments. Each side may have acknowledged writes that the other lacks. Back up the running nodes, stop them, and restore a new cluster from the snapshots of all nodes (docs/backup.md). To give up this node's writes instead, start it with an empty directory and replace it`,
   );

@@ -1,4 +1,4 @@
-import { ascii, flag, index, message, newForm, orNone } from '../../encoding/field-codecs.js';
+import { ascii, flag, index, message, newForm, orNone, structure, u32, withLater } from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
 import { type DataEpoch, type DataEpochs, epochField, epochsField } from './data-epochs.js';
 
@@ -15,6 +15,14 @@ export interface RecordDataDirectory {
   readonly kind: 'enrol';
   readonly generation: string;
   readonly epochs: DataEpochs;
+  /** The last slot that the sender's log had as chosen when it started. It requests `chosen`. */
+  readonly lastChosen?: number | undefined;
+}
+
+/** Identifies the entry that is chosen in a slot. */
+export interface ChosenDigest {
+  readonly slot: number;
+  readonly digest: number;
 }
 
 /**
@@ -46,6 +54,8 @@ export interface DataDirectoryRecorded {
   readonly by?: string | undefined;
   /** The number of membership changes that the sender knows of. Undefined if there were none. */
   readonly changes?: number | undefined;
+  /** The sender's last chosen entry at or below the request's `lastChosen`. */
+  readonly chosen?: ChosenDigest | undefined;
 }
 
 /** Local timer: resend `RecordDataDirectory` to the acceptors that have not replied. */
@@ -65,8 +75,11 @@ export type AdmissionMessage = RecordDataDirectory | DataDirectoryRecorded | Rec
 
 /** Codecs of the messages by which a node registers its data directory with the acceptors, to get the right to vote or lead. */
 export const enrolWire: WireMessages<RecordDataDirectory | DataDirectoryRecorded> = {
-  enrol: message<RecordDataDirectory>('enrol', { generation: ascii, epochs: epochsField }),
-  enrolled: message<Omit<DataDirectoryRecorded, 'settled' | 'by' | 'changes'>>('enrolled', {
+  enrol: withLater<Omit<RecordDataDirectory, 'lastChosen'>, Pick<RecordDataDirectory, 'lastChosen'>>(
+    message('enrol', { generation: ascii, epochs: epochsField }),
+    { lastChosen: index },
+  ),
+  enrolled: message<Omit<DataDirectoryRecorded, 'settled' | 'by' | 'changes' | 'chosen'>>('enrolled', {
     generation: ascii,
     recorded: epochField,
     formed: flag,
@@ -79,17 +92,21 @@ export const enrolWire: WireMessages<RecordDataDirectory | DataDirectoryRecorded
  */
 export const settledWire = {
   enrolled: newForm(
-    message<DataDirectoryRecorded>('enrolled', {
-      generation: ascii,
-      recorded: epochField,
-      formed: flag,
-      admitted: flag,
-      settled: orNone(index),
-      by: orNone(ascii),
-      changes: orNone(index),
-    }),
+    withLater<Omit<DataDirectoryRecorded, 'chosen'>, Pick<DataDirectoryRecorded, 'chosen'>>(
+      message('enrolled', {
+        generation: ascii,
+        recorded: epochField,
+        formed: flag,
+        admitted: flag,
+        settled: orNone(index),
+        by: orNone(ascii),
+        changes: orNone(index),
+      }),
+      { chosen: structure<ChosenDigest>({ slot: index, digest: u32 }) },
+    ),
     'settled',
     'by',
     'changes',
+    'chosen',
   ),
 };

@@ -28,14 +28,14 @@ export const supportedFormatWire: WireMessages<SupportedFormat> = {
 /** The acceptor's hook for proposing a data format upgrade: a command that switches every replica's state machine to the newer format. */
 export interface Upgrader {
   /**
-   * Called after each `DataDirectoryRecorded` reply from a member. Proposes the data format upgrade if all members support it (`mayUpgrade`) and it has
+   * Called after each `DataDirectoryRecorded` reply from a member. Proposes the data format upgrade if all members support it (`commonFormat`) and it has
    * not happened yet.
    */
   proposeUpgrade(): void;
 }
 
 /**
- * Extends `VoterAdmission`, which decides whether an acceptor may vote, to detect when all members can execute data format 8, so that the
+ * Extends `VoterAdmission`, which decides whether an acceptor may vote, to detect when all members can execute a newer data format, so that the
  * upgrade can be proposed. It serves protocols with fixed members whose log records no format version.
  *
  * Members announce their support with each reply to `RecordDataDirectory`, which is retried until all have replied. The nodes of a new group need replies
@@ -45,10 +45,10 @@ export class UpgradingAdmission extends VoterAdmission {
   readonly #effects: Effects<SupportedFormat>;
   readonly #members: readonly string[];
   /**
-   * The members that have announced that they can run the newer data format (8). Cleared with each new epoch of this acceptor's data,
+   * The newest data format that each member has announced. Cleared with each new epoch of this acceptor's data,
    * because a member may have been downgraded since.
    */
-  readonly #supporters = new Set<string>();
+  readonly #formats = new Map<string, number>();
 
   /** `upgrader` is undefined if the state machine is not a value, and so has no format. */
   constructor(
@@ -64,16 +64,18 @@ export class UpgradingAdmission extends VoterAdmission {
     this.#members = membership.acceptors;
   }
 
-  get mayUpgrade(): boolean {
-    return this.upgrader !== undefined && this.#members.every((node) => this.#supporters.has(node)) && this.mayVote;
+  /** The newest format that all members support, or 0 while this acceptor may propose no upgrade. */
+  get commonFormat(): number {
+    if (this.upgrader === undefined || !this.mayVote) return 0;
+    return Math.min(FORMATLESS.newest, ...this.#members.map((node) => this.#formats.get(node) ?? 0));
   }
 
   announced({ format }: SupportedFormat, { node }: Address): void {
-    if (format >= FORMATLESS.upgraded) this.#supporters.add(node);
+    this.#formats.set(node, format);
   }
 
   override enrol(request: RecordDataDirectory, sender: Address): void {
-    if (this.upgrader !== undefined) this.#effects.send(sender, { kind: 'supportedFormat', format: FORMATLESS.upgraded });
+    if (this.upgrader !== undefined) this.#effects.send(sender, { kind: 'supportedFormat', format: FORMATLESS.newest });
     super.enrol(request, sender);
   }
 
@@ -84,7 +86,7 @@ export class UpgradingAdmission extends VoterAdmission {
 
   /** A member may have been downgraded to an earlier release since it last replied. */
   override epochTimer(): void {
-    this.#supporters.clear();
+    this.#formats.clear();
     super.epochTimer();
   }
 }

@@ -54,6 +54,11 @@ export class VotingEligibility implements KnownMembers {
     return membersWithRole(this.membership.newest, 'acceptor').map(({ node }) => node);
   }
 
+  get isListed(): boolean {
+    const { self, generation } = this.context;
+    return this.membership.newest.members.some(({ node, data }) => node === self.node && data === generation);
+  }
+
   get isBecomingVoter(): boolean {
     const { newest, before, settled } = this.membership;
     if (settled.era === newest.era || before === undefined || !this.isIn(newest) || this.isIn(before)) return false;

@@ -68,9 +68,9 @@ export class ChecksumChain implements ChainState {
   confirmed = NO_CHECKSUM;
   unconfirmed: ChainLink[] = [];
 
-  /** True if callers see only confirmed states. */
+  /** True if callers see only confirmed states. A chain that has ended still has its last links confirmed. */
   get isConfirming(): boolean {
-    return this.isActive && this.isEnforced;
+    return this.isEnforced && (this.isActive || this.unconfirmed.length > 0);
   }
 
   get isConfirmed(): boolean {

@@ -3,7 +3,7 @@ import { valueIn } from '../values/snapshot.js';
 import { type Difference, firstDifference, firstSharingDifference } from './first-difference.js';
 
 export const DIVERGENCE_CAUSES =
-  'The usual causes are programs with different logic; a command that uses a clock, randomness, or other input that differs between nodes; and a query that modifies the state';
+  'The usual causes are damaged data and, if every replica runs the commands (docs/reference/determinism.md), programs with different logic; a command that uses a clock, randomness, or other input that differs between nodes; and a query that modifies the state';
 
 export const SHOW_DATA_HINT = 'With SYNOD_SHOW_DATA=1, this message shows the first difference';
 

@@ -48,6 +48,17 @@ export class IdempotencyTable<KeyRecord extends ExpiringRecord> {
     this.#updateNextExpiry();
   }
 
+  /** Returns the size that the table will have after `expire(time)`. It visits only the expired records. */
+  bytesAt(time: number): number {
+    const { data } = this.#heap;
+    const expiredBytesFrom = (at: number): number => {
+      const record = data[at];
+      if (record === undefined || record.expiresAt > time) return 0;
+      return (this.get(record) === record ? sizeOfKeyRecord(record) : 0) + expiredBytesFrom(2 * at + 1) + expiredBytesFrom(2 * at + 2);
+    };
+    return this.bytes - expiredBytesFrom(0);
+  }
+
   expire(time: number): void {
     const maxPops = MAX_POPPED_FRACTION * this.size;
     for (let pops = 0; this.nextExpiry <= time; pops++) {

@@ -6,6 +6,9 @@ import { type IdempotencyTable, KEY_RECORD_BYTES, sizeOfKeyRecord } from './idem
 import type { CommandKey, CommandRecord } from './keyed-commands.js';
 import { KEY_REUSED, KEYS_FULL, repeatedOutcome } from './keyed-outcomes.js';
 
+/** The records of the keys that earlier batches have used. */
+export type KeyRecords = Readonly<Pick<IdempotencyTable<CommandRecord>, 'bytes' | 'get'>>;
+
 /** The part of an attempt to execute a batch that its keys affect. */
 interface Attempt {
   readonly results: CapturedResults;
@@ -15,14 +18,14 @@ interface Attempt {
   readonly threw: Outcome;
 }
 
-/** Applies the idempotency keys of one attempt to execute a batch. The table changes only if the attempt commits. */
+/** Applies the idempotency keys of one attempt to execute a batch. It leaves the table unchanged. */
 export class KeyedBatch {
   readonly #added = new Map<string, CommandRecord>();
   #addedBytes = 0;
 
   constructor(
     private readonly keys: readonly (CommandKey | undefined)[],
-    private readonly table: IdempotencyTable<CommandRecord>,
+    private readonly table: KeyRecords,
     private readonly attempt: Attempt,
   ) {}
 
@@ -58,8 +61,9 @@ export class KeyedBatch {
     if (key !== undefined && !isTransient) this.#add(key, time, error, true);
   }
 
-  commit(): void {
-    for (const record of this.#added.values()) this.table.set(record);
+  /** The records to add to the table if the attempt commits. */
+  get added(): readonly CommandRecord[] {
+    return [...this.#added.values()];
   }
 
   #add({ id, argsDigest, retentionMs }: CommandKey, time: number, outcome: Uint8Array, threw: boolean): void {

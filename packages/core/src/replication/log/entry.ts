@@ -1,6 +1,7 @@
 import { type ByteReader, type ByteWriter, MalformedError } from '../../encoding/byte-reader-writer.js';
 import type { Field } from '../../encoding/field-codecs.js';
 import { StorageError } from '../../errors.js';
+import { sameDraft } from '../drafts/draft-encoding.js';
 import { type Configuration, decodeMembership } from './membership.js';
 
 /** The types of log entries. Each slot holds one entry. */
@@ -29,6 +30,8 @@ export const EntryType = {
    * from which this holds. From format 3 on.
    */
   Settled: 6,
+  /** A part of a draft that is too large for the entry of its batch or migration, which follows the last part. From format 12 on. */
+  Part: 7,
 } as const;
 export type EntryType = (typeof EntryType)[keyof typeof EntryType];
 
@@ -65,6 +68,11 @@ export interface Entry {
   readonly firstBallot?: string | undefined;
   /** The deadline of a batch, in log time. The batch has no effect in a slot with a later time. Undefined if there is no deadline. */
   readonly until?: number | undefined;
+  /**
+   * From format 12 on, in a log of a replicated value: the writes and results of a batch, or the state after a barrier's migration, as one
+   * replica has computed them. Only an entry with `firstBallot` has one. Its encoding is internal.
+   */
+  readonly draft?: Uint8Array | undefined;
 }
 
 const EMPTY_BYTES = new Uint8Array(0);
@@ -81,6 +89,7 @@ export const emptyEntry = (type: typeof EntryType.Noop | typeof EntryType.Tick, 
   payload: EMPTY_BYTES,
   firstBallot: undefined,
   until: undefined,
+  draft: undefined,
 });
 
 /**
@@ -135,6 +144,9 @@ export const THROWN_RESULT_FORMAT = 10;
 /** The first format in which a majority confirms each write of a value, and commands see log time and seeded randomness through the globals. */
 export const CONFIRMED_FORMAT = 11;
 
+/** The first format in which one replica runs the commands of a value, and the log carries their writes. */
+export const DRAFT_FORMAT = 12;
+
 /** The first format with the corrected replies of Lua scripts. */
 export const SCRIPT_REPLIES_FORMAT = 12;
 
@@ -166,7 +178,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 9 | 00a118bd | same encoding; the checksum of SQLite's named writes also covers virtual tables, failed statements and migrations |
  * | 10 | 74a731bc | each command of a value is its own transaction, and its error is its result; replicas compare their writes; a new log records the initial state of a value |
  * | 11 | d12655255 | a majority confirms the writes of a value; its commands see log time and seeded randomness through the globals, and take idempotency keys; a value records the keys of `initial`; the lock table records the outcomes of jobs |
- * | 12 | the release after 0.14 | same encoding; corrected replies of Lua scripts; the rules of `ValueRules.followsFormat12` |
+ * | 12 | 0e0409b18 | one replica runs the commands and migrations of a value, and entries carry the outcome as a draft; snapshots hold the id of the state; corrected replies of Lua scripts; the rules of `ValueRules.followsFormat12` |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
  * slot. A new log starts with the newest format that its nodes support (`InitialFormatNegotiation`). A log in `PREVIOUS_FORMAT` switches
@@ -201,7 +213,7 @@ export const isSuperseded = ({ type, firstBallot }: Entry, ballot: string | unde
 
 /**
  * True if two log entries are the same proposal. Payload lengths are compared instead of payloads: only a batch of commands can be proposed
- * twice, and its session and sequence number identify it.
+ * twice, and its session, sequence number and draft identify it.
  */
 export const sameEntry = (a: Entry, b: Entry): boolean =>
   a === b ||
@@ -212,10 +224,13 @@ export const sameEntry = (a: Entry, b: Entry): boolean =>
     a.origin === b.origin &&
     a.firstBallot === b.firstBallot &&
     a.until === b.until &&
-    a.payload.length === b.payload.length);
+    a.payload.length === b.payload.length &&
+    sameDraft(a.draft, b.draft));
 
 /** Flag in an encoded entry's type byte: the entry includes the ballot in which it was first proposed, and its deadline. */
 const HAS_BALLOT = 0x10;
+/** Flag in an encoded entry's type byte, only together with `HAS_BALLOT`: a draft precedes the payload. */
+const HAS_DRAFT = 0x20;
 /** The value written in an encoded entry's deadline field (`until`) if the entry has no deadline. */
 const NO_DEADLINE = Number.POSITIVE_INFINITY;
 
@@ -225,18 +240,26 @@ export const sizeOfEntry = ({
   learner,
   payload,
   firstBallot,
-}: Pick<Entry, 'origin' | 'learner' | 'payload' | 'firstBallot'>): number =>
-  MIN_ENTRY + origin.length + learner.length + payload.length + (firstBallot === undefined ? 0 : firstBallot.length + 9);
+  draft,
+}: Pick<Entry, 'origin' | 'learner' | 'payload' | 'firstBallot' | 'draft'>): number =>
+  MIN_ENTRY +
+  origin.length +
+  learner.length +
+  payload.length +
+  (firstBallot === undefined ? 0 : firstBallot.length + 9 + (draft === undefined ? 0 : draft.length + 4));
+
+/** Returns the size in bytes of an entry's payload and draft. */
+export const contentBytesOf = ({ payload, draft }: Entry): number => payload.length + (draft?.length ?? 0);
 
 /** Min size of an entry in bytes, used to validate the entry count in a message. */
 export const MIN_ENTRY = 39;
 
 /** Writes one entry of the log. */
 export const writeEntry = (entry: Entry, writer: ByteWriter): void => {
-  const { firstBallot, until = NO_DEADLINE } = entry;
+  const { firstBallot, until = NO_DEADLINE, draft } = entry;
   if (firstBallot === undefined) writer.u8(entry.type);
   else {
-    writer.u8(entry.type + HAS_BALLOT);
+    writer.u8(entry.type + HAS_BALLOT + (draft === undefined ? 0 : HAS_DRAFT));
     writer.ascii(firstBallot);
     writer.f64(until);
   }
@@ -246,6 +269,7 @@ export const writeEntry = (entry: Entry, writer: ByteWriter): void => {
   writer.f64(entry.floor);
   writer.ascii(entry.origin);
   writer.ascii(entry.learner);
+  if (draft !== undefined && firstBallot !== undefined) writer.blob(draft);
   writer.blob(entry.payload);
 };
 
@@ -263,22 +287,34 @@ const unknownEntry = (type: number): StorageError =>
 export const readEntry = (reader: ByteReader): Entry => {
   const first = reader.u8();
   const type = first % HAS_BALLOT;
-  if (first >= 2 * HAS_BALLOT || type > EntryType.Settled || (first < HAS_BALLOT && type > EntryType.Batch)) throw unknownEntry(first);
+  const flags = first - type;
+  const isKnown =
+    flags === HAS_BALLOT + HAS_DRAFT
+      ? type === EntryType.Batch || type === EntryType.Barrier || type === EntryType.Part
+      : type <= (flags === HAS_BALLOT ? EntryType.Settled : EntryType.Batch) && flags <= HAS_BALLOT;
+  if (!isKnown) throw unknownEntry(first);
   const firstBallot = first < HAS_BALLOT ? undefined : reader.ascii();
   const until = first < HAS_BALLOT ? NO_DEADLINE : reader.f64();
   const time = reader.f64();
   if (!Number.isFinite(time) || Number.isNaN(until)) throw new MalformedError(`log time ${time}, last moment ${until}`);
+  const session = reader.index();
+  const seq = reader.index();
+  const floor = reader.index();
+  const origin = reader.ascii();
+  const learner = reader.ascii();
+  const draft = flags > HAS_BALLOT ? reader.blob() : undefined;
   return {
     type: type as EntryType,
     time,
-    session: reader.index(),
-    seq: reader.index(),
-    floor: reader.index(),
-    origin: reader.ascii(),
-    learner: reader.ascii(),
+    session,
+    seq,
+    floor,
+    origin,
+    learner,
     payload: reader.blob(),
     firstBallot,
     until: until === NO_DEADLINE ? undefined : until,
+    draft,
   };
 };
 

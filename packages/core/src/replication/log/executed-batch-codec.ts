@@ -1,11 +1,26 @@
-import { sameBytes } from '../../encoding/byte-reader-writer.js';
+import { MalformedError, sameBytes } from '../../encoding/byte-reader-writer.js';
 import { decodeExactly, encodeField } from '../../encoding/field-bytes.js';
-import { blob, type Field, index, list, structure } from '../../encoding/field-codecs.js';
+import { blob, type Field, list } from '../../encoding/field-codecs.js';
 import { encodeSeparateResults } from './batch-encoding.js';
 
-/** Codec for a batch's timestamp in ms. The timestamp may be fractional, so it is stored as a 64-bit float. */
-const time: Field<number> = { size: () => 8, write: (value, writer) => writer.f64(value), read: (reader) => reader.f64() };
-const batches = list(structure<ExecutedBatch>({ slot: index, time, commands: blob, results: blob }), 24);
+/** A batch whose commands have seen another `index` than its slot is preceded by −1 minus that index. */
+const batchField: Field<ExecutedBatch> = {
+  size: ({ slot, index: seen = slot, commands, results }) => (seen === slot ? 16 : 24) + blob.size(commands) + blob.size(results),
+  write({ slot, index: seen = slot, time, commands, results }, writer) {
+    if (seen !== slot) writer.f64(-1 - seen);
+    writer.f64(slot);
+    writer.f64(time);
+    writer.blob(commands);
+    writer.blob(results);
+  },
+  read(reader) {
+    const first = reader.f64();
+    if (!Number.isSafeInteger(first)) throw new MalformedError(`expected a slot, found ${first}`);
+    const position = first < 0 ? { index: -1 - first, slot: reader.index() } : { slot: first };
+    return { ...position, time: reader.f64(), commands: reader.blob(), results: reader.blob() };
+  },
+};
+const batches = list(batchField, 24);
 
 export const encodeBatches = (executed: readonly ExecutedBatch[]): Uint8Array => encodeField(batches, executed);
 
@@ -29,7 +44,9 @@ export const isMigrationMarker = ({ commands, results }: ExecutedBatch): boolean
 /** A batch of commands that was executed. */
 export interface ExecutedBatch {
   readonly slot: number;
-  /** Log time, in ms since the Unix epoch. */
+  /** The `index` that the commands have seen, if one replica has run them before they got their slot. */
+  readonly index?: number;
+  /** The log time that the commands have seen, in ms since the Unix epoch. */
   readonly time: number;
   /** The batch's commands, encoded as in the payload of its log entry. */
   readonly commands: Uint8Array;

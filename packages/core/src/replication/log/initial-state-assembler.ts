@@ -17,6 +17,8 @@ export interface InitialSnapshot {
   /** The state machine version that the snapshot has. */
   readonly version: number;
   readonly chunks: readonly Uint8Array[];
+  /** The draft of the barriers that record it, if every replica must migrate it. */
+  readonly draft?: Uint8Array;
 }
 
 /** A barrier's declarations about a replicated value. This encoding is persisted. */
@@ -48,12 +50,12 @@ const partsField = list(partField, 20);
 const chunksField = list(blob, sizeOfBlob(new Uint8Array(0)));
 
 /** Returns copies of `barrier`, which must name a version, that together record `initial`. Each holds at most `partBytes` bytes of it. */
-export const initialStateEntries = (barrier: Entry, { version, chunks }: InitialSnapshot, partBytes: number): readonly Entry[] => {
+export const initialStateEntries = (barrier: Entry, { version, chunks, draft }: InitialSnapshot, partBytes: number): readonly Entry[] => {
   const all = encodeField(chunksField, chunks);
   const [digest, count] = [digestBytes(all) >>> 0, Math.ceil(all.length / partBytes)];
   return Array.from({ length: count }, (_, index) => {
     const bytes = all.subarray(index * partBytes, (index + 1) * partBytes);
-    return { ...barrier, payload: concatBytes([barrier.payload, encodeField(partField, { version, digest, index, count, bytes })]) };
+    return { ...barrier, draft, payload: concatBytes([barrier.payload, encodeField(partField, { version, digest, index, count, bytes })]) };
   });
 };
 

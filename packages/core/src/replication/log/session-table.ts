@@ -138,6 +138,12 @@ export class SessionTable {
     return session.results.size >= this.limits.outstanding ? TOO_MANY : EXECUTE;
   }
 
+  /** Returns false if the batch was executed or acknowledged, and undefined if its session is unknown. Unlike `admit`, it changes nothing. */
+  mayExecute(id: number, seq: number): boolean | undefined {
+    const session = this.#sessions.get(id);
+    return session && seq >= session.floor && !session.results.has(seq);
+  }
+
   /**
    * Caches the result of a batch that `admit` allowed to execute. Set `ownsBuffer` if `result` is known not to be a view of a larger buffer:
    * checking that makes V8 move a small array off its heap.

@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import { StorageError } from '../../errors.js';
-import { CONFIRMED_FORMAT, MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
+import { CONFIRMED_FORMAT, DRAFT_FORMAT, MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
 import { decodeMembership, encodeMembership, type Membership } from './membership.js';
 
 /** The snapshot header, which precedes the state machine's state. */
@@ -16,6 +16,8 @@ export interface SnapshotHeader {
   readonly sessions: Uint8Array;
   /** The encoded `ChecksumChain`, from format 11 on. */
   readonly chain?: Uint8Array | undefined;
+  /** The encoded `DraftChain`, from format 12 on. */
+  readonly drafts?: Uint8Array | undefined;
   /** The encoded change log of recently executed batches, if it is retained. */
   readonly changes: Uint8Array | undefined;
   /**
@@ -42,6 +44,7 @@ const noChanges = (next: number): Uint8Array => {
 export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
   const { format, next, time, ballot = '', membership, sessions, passed, initial } = header;
   const chain = format < CONFIRMED_FORMAT ? undefined : (header.chain ?? EMPTY_BYTES);
+  const drafts = format < DRAFT_FORMAT ? undefined : (header.drafts ?? EMPTY_BYTES);
   const { since = initial && EMPTY_BYTES, changes = passed && noChanges(next) } = header;
   const members = membership === undefined ? EMPTY_BYTES : encodeMembership(membership);
   const formatFieldBytes = (format > 1 ? sizeOfAscii(ballot) : 0) + (format >= MEMBERS_FORMAT ? sizeOfBlob(members) : 0);
@@ -49,7 +52,7 @@ export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
     21 +
       sessions.length +
       formatFieldBytes +
-      [chain, changes, passed, since, initial].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
+      [chain, drafts, changes, passed, since, initial].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
   );
   writer.u8(format);
   writer.f64(next);
@@ -58,6 +61,7 @@ export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
   if (format >= MEMBERS_FORMAT) writer.blob(members);
   writer.blob(sessions);
   if (chain !== undefined) writer.blob(chain);
+  if (drafts !== undefined) writer.blob(drafts);
   // The optional fields come last, because older releases stop reading before them.
   if (changes !== undefined) writer.blob(changes);
   if (passed !== undefined) writer.blob(passed);
@@ -77,13 +81,14 @@ export const decodeSnapshotHeader = (chunk: Uint8Array): SnapshotHeader => {
   const members = format < MEMBERS_FORMAT ? EMPTY_BYTES : reader.blob();
   const sessions = reader.blob();
   const chain = format < CONFIRMED_FORMAT ? undefined : reader.blob();
+  const drafts = format < DRAFT_FORMAT ? undefined : reader.blob();
   const changes = reader.remaining > 0 ? reader.blob() : undefined;
   const passed = reader.remaining > 0 ? reader.blob() : undefined;
   const calls = reader.remaining > 0 ? reader.blob() : undefined;
   const initial = reader.remaining > 0 ? reader.blob() : undefined;
   const since = initial === undefined ? calls : undefined;
   const membership = members.length === 0 ? undefined : decodeMembership(members);
-  return { format, next, time, ballot: ballot || undefined, membership, sessions, chain, changes, passed, since, initial };
+  return { format, next, time, ballot: ballot || undefined, membership, sessions, chain, drafts, changes, passed, since, initial };
 };
 
 /**

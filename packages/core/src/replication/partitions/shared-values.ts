@@ -1,8 +1,10 @@
 import { digestText, extendDigest } from '../../encoding/digest.js';
+import { secretOfPartition } from '../legacy/group-secret.js';
 import type { Declaration } from '../log/initial-state-assembler.js';
-import { secretOfPartition } from '../values/command-environment.js';
 import type { EncodedFields } from '../values/initial-fields.js';
-import type { ManagedState, SlotTransaction } from '../values/managed-state.js';
+import type { DraftTransaction, ManagedState, Recording, SlotTransaction } from '../values/managed-state.js';
+import { recordWrites } from '../values/record-writes.js';
+import { applyByPartition, encodeByPartition } from './partitioned-writes.js';
 
 /** Combines the state digests of all partitions of a log into one. Returns undefined or '' if any partition's digest is undefined or ''. */
 export const combinedDigest = <Part>(parts: readonly Part[], digestOf: (part: Part) => string | undefined): string | undefined => {
@@ -31,8 +33,10 @@ export class SharedValues implements ManagedState<ByPartition> {
   #transactions: Map<number, SlotTransaction> | undefined;
   /** The transactions that the running command has touched. Undefined unless the slot has savepoints. */
   #sinceSavepoint: SlotTransaction[] | undefined;
-  /** The log position of the open slot. */
-  #slot: number | undefined;
+  /** Begins a partition's transaction, of the same kind as the open one. */
+  #begin: (state: ManagedState<unknown>) => SlotTransaction | undefined = () => undefined;
+  /** The recording of each partition that the batch has touched, in the order in which they began. Undefined unless writes are recorded. */
+  #recordings: Map<number, Recording> | undefined;
   readonly #first: ManagedState<unknown>;
   /** True if all partitions record their writes in an undo log. Cached, because it changes only with the log format. */
   #isTracked: boolean | undefined;
@@ -105,8 +109,34 @@ export class SharedValues implements ManagedState<ByPartition> {
   }
 
   beginSlot(slot?: number): SlotTransaction | undefined {
+    return this.isTracked ? this.#open((state) => state.beginSlot(slot)) : undefined;
+  }
+
+  beginDraft(): DraftTransaction | undefined {
     if (!this.isTracked) return undefined;
-    this.#slot = slot;
+    const applyTo = (index: number, writes: Uint8Array): void => (this.#transactionOf(index) as DraftTransaction).applyWrites(writes);
+    return {
+      ...this.#open((state) => state.beginDraft()),
+      record: (run, maxBytes) => recordWrites(this.#beginRecording(), run, maxBytes),
+      beginRecording: () => this.#beginRecording(),
+      applyWrites: (bytes) => applyByPartition(bytes, this.states.length, applyTo),
+    };
+  }
+
+  #beginRecording(): Recording {
+    const recordings = (this.#recordings = new Map<number, Recording>());
+    this.#sinceSavepoint = [];
+    return {
+      end: () => {
+        this.#recordings = undefined;
+        for (const recording of [...recordings.values()].reverse()) recording.end();
+      },
+      encode: (maxBytes) => encodeByPartition(recordings, maxBytes),
+    };
+  }
+
+  #open(begin: (state: ManagedState<unknown>) => SlotTransaction | undefined): SlotTransaction {
+    this.#begin = begin;
     const transactions = new Map<number, SlotTransaction>();
     this.#transactions = transactions;
     // The partitions' transactions must end in reverse order, because each one wraps the global `structuredClone` until it ends.
@@ -132,13 +162,19 @@ export class SharedValues implements ManagedState<ByPartition> {
 
   /** Adds the partition at `index` to the open slot's transaction, if there is one. Call it before the partition is modified. */
   enlist(index: number): void {
-    if (this.#transactions === undefined) return;
-    const transaction = this.#transactions.get(index) ?? (this.states[index] as ManagedState<unknown>).beginSlot(this.#slot);
+    const transaction = this.#transactionOf(index);
     if (transaction === undefined) return;
-    this.#transactions.set(index, transaction);
+    if (this.#recordings?.has(index) === false) this.#recordings.set(index, (transaction as DraftTransaction).beginRecording());
     if (this.#sinceSavepoint?.includes(transaction) !== false) return;
     this.#sinceSavepoint.push(transaction);
     transaction.savepoint();
+  }
+
+  #transactionOf(index: number): SlotTransaction | undefined {
+    if (this.#transactions === undefined) return undefined;
+    const transaction = this.#transactions.get(index) ?? this.#begin(this.states[index] as ManagedState<unknown>);
+    if (transaction !== undefined) this.#transactions.set(index, transaction);
+    return transaction;
   }
 
   hasRolledBack(error: unknown): boolean {

@@ -1,3 +1,4 @@
+import { isIndex } from './array-view.js';
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
 import { hiddenFieldsOf } from './hidden-fields.js';
 import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
@@ -5,6 +6,8 @@ import { ABSENT, digestOf, digestOfWrite, locationOf } from './mutation-digest.j
 import { isForeign, isObject, OwnedObject, rawOf } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { stepTo } from './property-paths.js';
+import { SubstituteDate } from './substitute-date.js';
+import { keptPartError, type WriteRecorder } from './write-recorder.js';
 
 /**
  * Max nesting depth of the data that one command stores. The limit also stops an endless chain of getters or `toJSON` methods, and applies
@@ -60,6 +63,8 @@ export class Adopter {
   constructor(
     private readonly policy: AdoptionPolicy = {},
     private readonly assignsIds = false,
+    /** The recorder of a draft, which needs no digests. */
+    private readonly recorder?: WriteRecorder,
   ) {}
 
   /**
@@ -82,6 +87,7 @@ export class Adopter {
   }
 
   #record(key: unknown, value: unknown): void {
+    if (this.recorder !== undefined) return;
     this.digest = (this.digest + digestOfWrite(key, ABSENT, value)) | 0;
     this.order = (Math.imul(this.order, 31) + this.digest) | 0;
   }
@@ -91,6 +97,7 @@ export class Adopter {
     const value = rawOf(input) as object;
     const existing = OwnedObject.has(value) ? value : this.#copies.get(value);
     if (existing !== undefined) {
+      if (this.recorder?.isKept(existing)) throw keptPartError();
       if (isObject(existing)) OwnedObject.share(existing);
       if (this.assignsIds) this.#record(id, OwnedObject.idOf(existing));
       return existing;
@@ -106,7 +113,7 @@ export class Adopter {
     if (kind === 'leaf') {
       if (!ArrayBuffer.isView(value)) this.#reportLosses(value, kind);
       const image = imageOf(value as Leaf);
-      this.#record(this.assignsIds ? id : undefined, digestOfImage(image));
+      if (this.recorder === undefined) this.#record(this.assignsIds ? id : undefined, digestOfImage(image));
       return this.#identified(ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image)), id);
     }
     if (kind === 'instance' || kind === 'opaque') {
@@ -130,6 +137,7 @@ export class Adopter {
 
   #identified(copy: object, id: number): object {
     if (this.assignsIds) OwnedObject.setId(copy, id);
+    this.recorder?.created(copy);
     return copy;
   }
 
@@ -140,14 +148,19 @@ export class Adopter {
     let dropped: readonly (string | symbol)[] = Object.getOwnPropertySymbols(value);
     if (dropped.length > 0) dropped = dropped.filter((key) => Object.prototype.propertyIsEnumerable.call(value, key));
     if (kind !== Shape.Record && kind !== Shape.Dictionary) {
-      if (isSubclassInstance(value)) this.#reportInstance(value);
-      const keys = kind === Shape.SparseArray ? [] : Object.keys(value);
+      if (isSubclassInstance(value) && !(value instanceof SubstituteDate)) this.#reportInstance(value);
+      const keys = kind === Shape.SparseArray ? this.#lostKeysOfSparse(value) : Object.keys(value);
       const items = kind === Shape.Array ? (value as unknown[]).length : 0;
       if (keys.length > items) dropped = [...keys.slice(items), ...dropped];
     }
     if (dropped.length === 0) return;
     if (isStrict) this.#drop(value, droppedKeyProblem(dropped));
     else onDroppedKeys(value, dropped);
+  }
+
+  /** A snapshot omits the named properties of an array once its holes are filled, so a draft must not refer to them. */
+  #lostKeysOfSparse(items: object): string[] {
+    return this.recorder === undefined || Object.hasOwn(items, 'index') ? [] : Object.keys(items).filter((key) => !isIndex(key));
   }
 
   /** Reports an instance that is copied as its enumerable properties or its items. */

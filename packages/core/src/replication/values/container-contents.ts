@@ -84,13 +84,18 @@ export const contentsOf = (raw: object, shape: Shape): Contents => {
 
 /** Gives all objects of a replicated value new ids, from 1 for the root on, which depend only on its contents. */
 export const numberObjects = (root: unknown): void => {
-  const shared = new Set<object>();
   let id = 0;
+  forEachObject(root, (raw) => OwnedObject.setId(raw, ++id));
+};
+
+/** Visits each object of a replicated value once. */
+export const forEachObject = (root: unknown, visit: (raw: object) => void): void => {
+  const shared = new Set<object>();
   for (const pending = isObject(root) ? [root] : []; pending.length > 0;) {
     const raw = pending.pop() as object;
     if (shared.has(raw)) continue;
     if (OwnedObject.mayBeShared(raw)) shared.add(raw);
-    OwnedObject.setId(raw, ++id);
+    visit(raw);
     const kind = classify(raw);
     if (typeof kind === 'string') continue;
     const { keys = [], values } = contentsOf(raw, kind);

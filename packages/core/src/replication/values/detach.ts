@@ -2,7 +2,7 @@ import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './c
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
 import { hiddenFieldsOf } from './hidden-fields.js';
-import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
+import { copyOfLeaf, type Leaf } from './leaf-view.js';
 import { isObject, OwnedObject, rawOf } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
@@ -71,7 +71,7 @@ const detachObject = (root: object, instances: 'keep' | 'copy' | 'result', maxBy
     const kind = classify(value);
     if (kind === 'opaque') return value;
     let copy: object;
-    if (kind === 'leaf') copy = isOwned ? leafOf(typeOfLeaf(value as Leaf), imageOf(value as Leaf)) : value;
+    if (kind === 'leaf') copy = isOwned ? copyOfLeaf(value as Leaf) : value;
     else {
       if (foreignDepth > MAX_FOREIGN_DEPTH) throw new NotPlainError(` is nested more than ${MAX_FOREIGN_DEPTH} levels deep`);
       const contents = contentsOf(value, kind === 'instance' ? Shape.Record : kind);

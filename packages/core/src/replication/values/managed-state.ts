@@ -19,6 +19,27 @@ export interface SlotTransaction {
   rollbackToSavepoint(): void;
 }
 
+/** The recording of one batch's writes. */
+export interface Recording {
+  /** Must be called once, after those of the recordings that began later. */
+  end(): void;
+  /** Call after `end`. See `DraftTransaction.record`. */
+  encode(maxBytes: number): Uint8Array | undefined;
+}
+
+/** A transaction that turns the writes of commands into bytes, or performs the writes in such bytes. Its `digest` is 0. */
+export interface DraftTransaction extends SlotTransaction {
+  /**
+   * Calls `run`, which executes commands, and returns their net writes (`write-format.ts`). They build on all earlier writes of the
+   * transaction. If they exceed `maxBytes`, it returns undefined. The transaction must then be rolled back, as it must if `run` throws.
+   */
+  record(run: () => void, maxBytes: number): Uint8Array | undefined;
+  /** The first step of `record`, for a transaction that spans several values. */
+  beginRecording(): Recording;
+  /** Performs writes that `record` has returned. Throws `MalformedError` if they do not fit. The transaction must then be rolled back. */
+  applyWrites(bytes: Uint8Array): void;
+}
+
 /**
  * The state of a machine created by `state` or `replicated`, with the operations that a replica needs to manage it: transactions, log
  * format changes and digests.
@@ -67,7 +88,9 @@ export interface ManagedState<State> {
    * transaction. `slot` is its log position, from which new objects get their ids. The executor of older formats omits it.
    */
   beginSlot(slot?: number): SlotTransaction | undefined;
-  /** True while a transaction of `beginSlot` is open. */
+  /** Starts a transaction for drafts (log format 12), or returns undefined unless `isTracked`. */
+  beginDraft(): DraftTransaction | undefined;
+  /** True while a transaction of `beginSlot` or `beginDraft` is open. */
   readonly isInSlot?: boolean;
   /** Returns true if `error` is what a command outside a slot transaction threw last, and that command was rolled back. */
   hasRolledBack(error: unknown): boolean;
@@ -83,7 +106,7 @@ export interface ManagedState<State> {
   /** The outcomes of commands by idempotency key. Undefined before the first declaration. */
   readonly idempotency?: IdempotencyTable<CommandRecord> | undefined;
   /** The time and the randomness of commands and migrations. Undefined if they see the real globals. */
-  readonly environment?: CommandEnvironment | undefined;
+  readonly environment?: Pick<CommandEnvironment, 'run' | 'migrate'> | undefined;
   /** Returns a deep copy of the state. */
   copy(): State;
   /**
@@ -150,6 +173,8 @@ export class CustomCodecState<State> implements SingleValue<State> {
   }
 
   beginSlot(): undefined {}
+
+  beginDraft(): undefined {}
 
   hasRolledBack(): boolean {
     return false;

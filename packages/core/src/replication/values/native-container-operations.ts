@@ -29,9 +29,10 @@ export const RECORD: Storage = {
 
 const storageOf = (native: Map<unknown, unknown> | Set<unknown>): Omit<CollectionStorage, 'get' | 'set'> => {
   const size = Object.getOwnPropertyDescriptor(native, 'size')?.get as () => number;
+  const { has, delete: remove } = native;
   return {
-    has: (raw, key) => native.has.call(raw, key),
-    delete: (raw, key) => void native.delete.call(raw, key),
+    has: (raw, key) => has.call(raw, key),
+    delete: (raw, key) => void remove.call(raw, key),
     keys: (raw) => [...native.keys.call(raw)],
     size: (raw) => size.call(raw),
     clear: (raw) => native.clear.call(raw),
@@ -39,9 +40,11 @@ const storageOf = (native: Map<unknown, unknown> | Set<unknown>): Omit<Collectio
   };
 };
 
+const getFromMap = Map.prototype.get;
+
 export const MAP: CollectionStorage = {
   ...storageOf(Map.prototype),
-  get: (raw, key) => Map.prototype.get.call(raw, key),
+  get: (raw, key) => getFromMap.call(raw, key),
   set: (raw, key, value) => void Map.prototype.set.call(raw, key, value),
 };
 

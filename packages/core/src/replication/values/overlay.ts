@@ -9,6 +9,7 @@ export interface Cursor {
 /**
  * A transaction's deletions from a container, and its later insertions. They are deferred until commit, because reinserting a deleted key
  * on rollback would change the key order. Rolling back the transaction discards the overlay, and rolling back a command reverts its changes.
+ * Each undo record precedes its change, because any call may overflow the stack.
  */
 export class Overlay {
   /** Keys that the transaction has deleted, but that stay in the underlying container until commit. */
@@ -21,7 +22,8 @@ export class Overlay {
   head: Cursor | undefined;
   /** The rank of each appended key, by which a rollback restores their order. */
   readonly #ranks = new Map<unknown, number>();
-  #nextRank = 0;
+  /** The key that got each rank. */
+  readonly #rankedKeys: unknown[] = [];
   /** The owner's savepoints after which the container was last saved, and an appended key was last removed. */
   #savedAt = -1;
   #removedAt = -1;
@@ -45,7 +47,7 @@ export class Overlay {
       const old = appended.get(key);
       owner.onCommandRollback(() => appended.set(key, old));
     } else {
-      this.#ranks.set(key, this.#nextRank++);
+      this.#ranks.set(key, this.#rankedKeys.push(key) - 1);
       owner.onCommandRollback(() => appended.delete(key));
     }
     appended.set(key, value);
@@ -55,14 +57,21 @@ export class Overlay {
   removeAppended(key: unknown): boolean {
     const { appended, owner } = this;
     const [value, rank] = [appended.get(key), this.#ranks.get(key) as number];
-    if (!appended.delete(key)) return false;
+    if (!appended.has(key)) return false;
     if (this.#removedAt !== owner.savepoints) owner.onCommandRollback(() => this.#sort(appended));
     this.#removedAt = owner.savepoints;
     owner.onCommandRollback(() => {
       appended.set(key, value);
       this.#ranks.set(key, rank);
     });
-    return true;
+    return appended.delete(key);
+  }
+
+  /** Returns the appended keys from the earliest of `keys` on. */
+  appendedFrom(keys: readonly unknown[]): unknown[] {
+    const rankOf = (key: unknown): number => (this.appended.has(key) ? (this.#ranks.get(key) as number) : Number.POSITIVE_INFINITY);
+    const first = keys.reduce((min: number, key) => Math.min(min, rankOf(key)), Number.POSITIVE_INFINITY);
+    return this.#rankedKeys.slice(first).filter((key, i) => rankOf(key) === first + i);
   }
 
   #sort(appended: Map<unknown, unknown>): void {
@@ -88,23 +97,23 @@ export class Overlay {
 
   deferDeletion(key: unknown): void {
     const { deleted } = this;
-    deleted.add(key);
     this.owner.onCommandRollback(() => {
       deleted.delete(key);
       this.head = undefined;
     });
+    deleted.add(key);
   }
 
   /** Returns the deferred deletions, for a caller that has saved the container and applies them now. */
   takeDeleted(): ReadonlySet<unknown> {
     const { deleted } = this;
-    this.deleted = new Set();
-    this.skipped = 0;
-    this.#savedAt = this.owner.savepoints;
     this.owner.onCommandRollback(() => {
       this.deleted = deleted;
       this.head = undefined;
     });
+    this.deleted = new Set();
+    this.skipped = 0;
+    this.#savedAt = this.owner.savepoints;
     return deleted;
   }
 }

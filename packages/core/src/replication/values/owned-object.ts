@@ -42,6 +42,8 @@ export class OwnedObject extends PrivateFieldTarget {
   #mayBeShared = false;
   /** Identifies the object in write digests. It is replicated state: the log determines it, snapshots keep it, and no read changes it. */
   #id = 0;
+  /** The position at which a `WriteRecorder` has last introduced the object. */
+  #mark = -1;
 
   constructor(raw: object, factory: TrackerFactory) {
     super(raw);
@@ -71,8 +73,21 @@ export class OwnedObject extends PrivateFieldTarget {
     if (isObject(value) && #id in value) value.#id = id;
   }
 
+  static markOf(value: object): number {
+    return #mark in value ? value.#mark : -1;
+  }
+
+  static setMark(value: object, mark: number): void {
+    if (#mark in value) value.#mark = mark;
+  }
+
+  /** Like `tracker`, but creates none. */
+  static existingTracker(value: object): Tracker | undefined {
+    return #tracker in value && typeof value.#tracker !== 'function' ? value.#tracker : undefined;
+  }
+
   static table(value: object): TableReader | undefined {
-    return #tracker in value && typeof value.#tracker !== 'function' ? value.#tracker.table : undefined;
+    return OwnedObject.existingTracker(value)?.table;
   }
 
   /** Records that a command stored an object that is already in the state, so the state may now reference it more than once. */
@@ -85,6 +100,25 @@ export class OwnedObject extends PrivateFieldTarget {
   }
 }
 
+/** Marks a real `Map`, `Set`, date or binary value that code gets in place of an object of the value, which native code would change. */
+export class Substitute extends PrivateFieldTarget {
+  #raw: object | undefined;
+
+  constructor(substitute: object, raw: object) {
+    super(substitute);
+    this.#raw = raw;
+  }
+
+  static rawOf(value: object): object | undefined {
+    return #raw in value ? value.#raw : undefined;
+  }
+
+  /** Makes a substitute an ordinary object. */
+  static release(value: object): void {
+    if (#raw in value) value.#raw = undefined;
+  }
+}
+
 /**
  * Returns a part of a replicated value as commands see it, with its writes tracked. An object that the running command created is returned
  * as is, so that `(v.carts[id] ??= []).push(x)` changes the stored array.
@@ -92,9 +126,9 @@ export class OwnedObject extends PrivateFieldTarget {
 export const expose = (value: unknown): unknown =>
   typeof value === 'object' && value !== null ? (OwnedObject.tracker(value)?.expose() ?? value) : value;
 
-/** Returns the object behind a tracking proxy, and any other value unchanged. The inverse of `expose`. */
+/** Returns the object behind a tracking proxy or a substitute, and any other value unchanged. The inverse of `expose`. */
 export const rawOf = (value: unknown): unknown =>
-  typeof value === 'object' && value !== null ? ((value as { [RAW]?: object })[RAW] ?? value) : value;
+  typeof value === 'object' && value !== null ? ((value as { [RAW]?: object })[RAW] ?? Substitute.rawOf(value) ?? value) : value;
 
 /** Returns true if a value must be validated and copied before it becomes part of the state. */
 export const isForeign = (value: unknown): boolean =>

@@ -1,11 +1,16 @@
+import { assertionFailed } from '../../assertion.js';
 import { Adopter, type AdoptionPolicy } from './adopter.js';
-import { replaceGlobals, restoreGlobals } from './command-globals.js';
-import { numberObjects } from './container-contents.js';
+import { CLOCK_GLOBALS, COLLECTION_METHODS, replaceGlobals, restoreGlobals, TEMPORAL_GLOBALS } from './command-globals.js';
+import { forEachObject, numberObjects } from './container-contents.js';
 import { convertForDeepEqual } from './deep-equal-support.js';
 import { detach, detachResult } from './detach.js';
+import type { Recording } from './managed-state.js';
 import { expose, OwnedObject } from './owned-object.js';
 import { SnapshotWriter } from './snapshot.js';
 import { activeTransaction, Transaction } from './transaction.js';
+import { WriteApplier } from './write-applier.js';
+import { encodeWrites } from './write-encoder.js';
+import { WriteRecorder } from './write-recorder.js';
 
 const NO_SNAPSHOTS: readonly SnapshotWriter[] = [];
 
@@ -26,6 +31,8 @@ const wrapClone = (): Clone => {
   return before;
 };
 
+const DRAFT_GLOBALS = [CLOCK_GLOBALS, TEMPORAL_GLOBALS, COLLECTION_METHODS];
+
 const detachIfStrict = (data: unknown): unknown => (activeTransaction()?.hidesInherited ? detach(data) : data);
 
 /** The rules that a value follows beyond those of log format 8. Its owner may change them between slots. */
@@ -34,7 +41,7 @@ export interface ValueRules {
   isStrict: boolean;
   /**
    * `Object.defineProperty` of an ordinary property counts as an assignment, a command whose result has a `Float16Array` is refused, and a
-   * stored proxy that was revoked fails only its own command.
+   * stored proxy that was revoked fails only its own command. Reads get substitutes (`Transaction.usesSubstitutes`), as drafts do.
    */
   followsFormat12: boolean;
   /** Commands get log time through the globals. */
@@ -99,6 +106,10 @@ export class TrackedValue {
     this.#root = root;
     this.#writeDigest = 0;
     if (this.#slot?.slot !== undefined && !this.#hasIds) numberObjects(root);
+    const recorder = this.#slot?.recorder;
+    if (recorder === undefined) return;
+    forEachObject(root, (raw) => recorder.created(raw));
+    recorder.replaceRoot(root);
   }
 
   /** False for a value that is initial, migrated or from an older log format, until its next slot. */
@@ -114,6 +125,44 @@ export class TrackedValue {
     this.#hasReplacedGlobals = this.rules.replacesGlobals;
     if (this.#hasReplacedGlobals) replaceGlobals();
   }
+
+  /** Like `begin`, for a transaction that records or applies the writes of drafts. */
+  beginDraft(): void {
+    const draft = new Transaction(this.#openSnapshots(), undefined, this.rules.isStrict, true);
+    draft.isDraft = draft.usesSubstitutes = true;
+    this.#slot = draft;
+  }
+
+  /** Records the writes of the following `run` calls, in a transaction of `beginDraft`. */
+  beginRecording(): Recording {
+    const draft = this.#slot as Transaction;
+    const recorder = (draft.recorder = new WriteRecorder(this.#root));
+    draft.savepoint();
+    const outerClone = wrapClone();
+    for (const group of DRAFT_GLOBALS) group.replace();
+    return {
+      end: () => {
+        draft.recorder = undefined;
+        globals.structuredClone = outerClone;
+        for (const group of DRAFT_GLOBALS) group.restore();
+      },
+      encode: (maxBytes) => encodeWrites(recorder, maxBytes),
+    };
+  }
+
+  /** See `DraftTransaction.applyWrites`. */
+  applyWrites(bytes: Uint8Array): void {
+    if (bytes.length === 0) return;
+    const draft = this.#slot as Transaction;
+    const outer = draft.enter();
+    try {
+      new WriteApplier(bytes, this.#root, this.#replaceRoot).apply();
+    } finally {
+      draft.leave(outer);
+    }
+  }
+
+  readonly #replaceRoot = (root: unknown): void => this.replace(root);
 
   commit(): void {
     const slot = this.#end();
@@ -137,6 +186,7 @@ export class TrackedValue {
   #end(): Transaction {
     const slot = this.#slot as Transaction;
     this.#slot = undefined;
+    if (slot.isDraft) return slot;
     if (this.#outerClone !== cloneOfViews) globals.structuredClone = this.#outerClone;
     if (this.#hasReplacedGlobals) restoreGlobals();
     return slot;
@@ -148,6 +198,7 @@ export class TrackedValue {
    */
   run(command: (value: unknown) => unknown): unknown {
     const slot = this.#slot as Transaction;
+    if (slot.isDraft) return this.#runDrafted(slot, command);
     const outer = slot.enter();
     // There is no `catch`, because throwing an error again costs V8 as much as throwing it first.
     let isAdopted = false;
@@ -155,7 +206,7 @@ export class TrackedValue {
       const result = command(expose(this.#root));
       if (slot.hasStored()) this.#adopt(slot, this.rules.isStrict ? this.#strictPolicy : this.policy);
       isAdopted = true;
-      return this.rules.isStrict && this.rules.hasDefaultResults ? detachResult(result) : detach(result);
+      return this.#detachResult(result);
     } finally {
       try {
         // Replace the outside objects that the command stored with tracked copies, even though it threw. A user's wrapper around the state
@@ -165,6 +216,49 @@ export class TrackedValue {
         slot.leave(outer);
       }
     }
+  }
+
+  #detachResult(result: unknown): unknown {
+    return this.rules.isStrict && this.rules.hasDefaultResults ? detachResult(result) : detach(result);
+  }
+
+  #runDrafted(draft: Transaction, command: (value: unknown) => unknown): unknown {
+    const recorder = draft.recorder ?? assertionFailed('a draft runs commands only while it records their writes', {});
+    const outer = draft.enter();
+    let isSettled = false;
+    try {
+      const result = command(expose(this.#root));
+      if (draft.hasStored()) this.#adoptDrafted(draft, recorder, this.rules.isStrict ? this.#strictPolicy : this.policy);
+      draft.settleLoans();
+      isSettled = recorder.refusesWrites = true;
+      return this.#detachResult(result);
+    } finally {
+      recorder.refusesWrites = false;
+      if (!isSettled) this.#settleAfterThrow(draft, recorder);
+      draft.leave(outer);
+    }
+  }
+
+  /** Completes the writes of a command that threw, because a user's wrapper may catch the error and keep them. */
+  #settleAfterThrow(draft: Transaction, recorder: WriteRecorder): void {
+    try {
+      if (draft.hasStored()) this.#adoptDrafted(draft, recorder, {});
+      draft.settleLoans();
+    } catch {
+      // The value may still hold outside objects, which no replica could get.
+      draft.rollbackToSavepoint();
+    }
+  }
+
+  #adoptDrafted(draft: Transaction, recorder: WriteRecorder, policy: AdoptionPolicy): void {
+    draft.unguardStored();
+    const adopter = new Adopter(policy, false, recorder);
+    draft.adoptDrafted((value) => {
+      recorder.refusesWrites = true;
+      const copy = adopter.adopt(value);
+      recorder.refusesWrites = false;
+      return copy;
+    });
   }
 
   #adopt(slot: Transaction, policy: AdoptionPolicy): void {
@@ -178,17 +272,24 @@ export class TrackedValue {
   /** Runs a read in a transaction that always rolls back. `onWrite` is called if it wrote anything, and may throw. */
   read(query: (value: unknown) => unknown, onWrite: () => void): unknown {
     const transaction = new Transaction(NO_SNAPSHOTS, undefined, this.rules.isStrict);
+    const usesSubstitutes = (transaction.usesSubstitutes = this.rules.followsFormat12);
     const outer = transaction.enter();
     const outerClone = wrapClone();
+    if (usesSubstitutes) COLLECTION_METHODS.replace();
     try {
       const found = query(expose(this.#root));
       const answer = this.rules.hasDefaultResults ? detachResult(found) : detach(found);
+      transaction.settleLoans();
       if (transaction.hasChanges) onWrite();
       return answer;
     } finally {
       globals.structuredClone = outerClone;
-      transaction.leave(outer);
-      transaction.rollback();
+      if (usesSubstitutes) COLLECTION_METHODS.restore();
+      try {
+        transaction.leave(outer);
+      } finally {
+        transaction.rollback();
+      }
     }
   }
 

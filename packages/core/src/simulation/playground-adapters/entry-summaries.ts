@@ -29,6 +29,7 @@ const textOf = (entry: Entry): string => {
   if (type === EntryType.Noop) return 'no-op';
   if (type === EntryType.Tick) return 'tick';
   if (type === EntryType.Open) return 'session';
+  if (type === EntryType.Part) return 'part';
   if (type === EntryType.Barrier) return 'barrier';
   if (type === EntryType.Settled) return 'settled';
   if (type === EntryType.Members) return describeMembers(entry);

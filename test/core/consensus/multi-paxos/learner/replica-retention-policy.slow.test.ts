@@ -208,7 +208,8 @@ describe('a removed node', () => {
       const counterAt = (id: string) =>
         group(
           'some',
-          multiPaxos(),
+          // In format 11 every replica runs the commands that it executes.
+          multiPaxos({ format: 11 }),
           state({ initial: {}, apply: (_, n: number) => void (id === removed && executed.push(n)), read: () => 0 }),
         );
       const groups = new Map(['a', 'b', 'c'].map((id) => [id, counterAt(id)]));

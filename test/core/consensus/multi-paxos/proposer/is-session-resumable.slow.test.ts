@@ -9,9 +9,9 @@ describe.each([
 ] as const)('an idle session in %s', (_, protocol) => {
   /** Starts a cluster whose leader and first follower have each written once, ten seconds ago. */
   const start = async (settings: Pick<MultiPaxosSettings, 'sessions'> = {}, nodes = ['a', 'b', 'c']) => {
-    // Without confirmation, a write takes two delays at the leader under either protocol, and with any number of nodes.
+    // Without drafts and confirmation, a write takes two delays at the leader under either protocol, and with any number of nodes.
     const counter = replicated({
-      protocol: protocol({ ...settings, confirm: false }),
+      protocol: protocol({ ...settings, format: 11, confirm: false }),
       initial: { total: 0 },
       commands: { add: (state) => ++state.total },
     });

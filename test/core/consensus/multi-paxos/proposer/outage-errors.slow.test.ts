@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { costlyCounter, LoadedCluster } from '../../../../support/loaded-cluster.js';
 
-test.each([900, 2070])('calls that expire around an outage of %i ms are not blamed on overload', async (outageMs) => {
+test.each([1000, 2070])('calls that expire around an outage of %i ms are not blamed on overload', async (outageMs) => {
   const cluster = new LoadedCluster({ part: (spend) => costlyCounter(spend), clients: 1 });
   const offer = (ms: number) =>
     cluster.offer({ perSecond: 100, seconds: ms / 1000 }, (node, part) => node.of(part).add({ costMs: 0 }, { deadline: 1000 }));

@@ -26,7 +26,7 @@ export class MemberChangeClient {
   change$(changes: MemberChanges, { deadline = CHANGE_TIMEOUT_MS }: SubmitOptions = {}): Observable<string> {
     return new Observable((subscriber) => {
       const checked = checkChanges(changes);
-      const isAutomatic = checked.unlessRemoved === true || checked.isApprovedJoin === true;
+      const isAutomatic = checked.unlessRemoved === true || checked.isApprovedJoin === true || checked.start !== undefined;
       if (this.#caller !== undefined) {
         const busy = new RefusedError(
           'BUSY',
@@ -85,9 +85,9 @@ export class MemberChangeClient {
 
 /** Validates the changes and converts them to their message form. Throws `RefusedError` (`BAD_CHANGE`). */
 export const checkChanges = (changes: MemberChanges) => {
-  const { add = [], remove = [], replace = [], force = false, roles, quorums, unlessRemoved, isApprovedJoin } = changes ?? {};
+  const { add = [], remove = [], replace = [], force = false, roles, quorums, unlessRemoved, isApprovedJoin, start } = changes ?? {};
   const rule = ruleIn(quorums);
-  check({ add, remove, replace }, roles, rule);
+  if (start === undefined) check({ add, remove, replace }, roles, rule);
   const assigned = roles && Object.entries(roles).map(([node, roles]) => ({ node, roles }));
   return {
     add,
@@ -98,6 +98,7 @@ export const checkChanges = (changes: MemberChanges) => {
     quorums: rule,
     ...(unlessRemoved && { unlessRemoved }),
     ...(isApprovedJoin && { isApprovedJoin }),
+    ...(start && { start }),
   };
 };
 

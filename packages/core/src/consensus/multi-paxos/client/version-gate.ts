@@ -24,32 +24,29 @@ export const activeVersion$ = (
     }),
   );
 
-/** Holds back commands that need a state machine version which, as far as this client knows, is not active yet. */
+/** Holds back calls that need a state machine version which, as far as this client knows, is not active yet. */
 export class VersionGate {
   /** The highest version known to be active. Versions never decrease. */
   #activeVersion = 1;
 
-  constructor(
-    private readonly requiredVersion: (command: unknown) => number,
-    private readonly readVersion: (options?: SubmitOptions) => Observable<number>,
-  ) {}
+  constructor(private readonly readVersion: (options?: SubmitOptions) => Observable<number>) {}
 
-  blocks(command: unknown): boolean {
-    return this.requiredVersion(command) > this.#activeVersion;
+  blocks(version: number): boolean {
+    return version > this.#activeVersion;
   }
 
   /**
-   * Reads the active state machine version, and emits if it is new enough for `command`; otherwise errors with a `RefusedError`. Uses no
+   * Reads the active state machine version, and emits if it is at least `version`; otherwise errors with a `RefusedError`. Uses no
    * promises, because in simulations time is paused until a promise settles.
    */
-  open$(command: unknown, options?: SubmitOptions): Observable<void> {
+  open$(version: number, options?: SubmitOptions): Observable<void> {
     return this.readVersion(options).pipe(
       map((activeVersion) => {
         this.#activeVersion = Math.max(this.#activeVersion, activeVersion);
-        if (!this.blocks(command)) return;
+        if (!this.blocks(version)) return;
         throw new RefusedError(
           'NEWER_VERSION',
-          `this command needs state machine version ${this.requiredVersion(command)}, but version ${this.#activeVersion} is active. The new version activates once every node supports it and can migrate. Check the nodes' logs for migration errors. Nothing was sent`,
+          `this call needs state machine version ${version}, but version ${this.#activeVersion} is active. The new version activates once every node supports it and can migrate. Check the nodes' logs for migration errors. Nothing was sent`,
         );
       }),
     );

@@ -22,6 +22,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   // Phase 2
   [Kind.request]: (role, message) => (role.leader.activeLeader ?? role.leader.forwarding).onRequest(message),
   [Kind.flushProposals]: (role) => role.leader.activeLeader?.onFlushProposals(),
+  [Kind.draftResponse]: (role, message, from) => role.leader.activeLeader?.onDraftResponse(message, from),
   [Kind.accepted]: (role, message, from) => role.leader.activeLeader?.onAccepted(message, from),
   [Kind.announceCommit]: (role) => role.leader.activeLeader?.decisions.onAnnounceCommit(),
   [Kind.commitAnnouncementTimer]: (role) => role.leader.activeLeader?.decisions.onCommitAnnouncementTimer(),
@@ -44,6 +45,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
 
   // Flow control
   [Kind.executionReport]: (role, message) => role.learnerReports.onExecutionReport(message),
+  [Kind.slowDraftReport]: (role, message) => role.learnerReports.onSlowDraftReport(message),
   [Kind.throttleForSnapshotTransfer]: (role, message) => role.leader.activeLeader?.onThrottleForSnapshotTransfer(message),
   [Kind.spareAcceptorFlushTimer]: (role) => role.leader.activeLeader?.onSpareAcceptorFlushTimer(),
   [Kind.followerPermitsLag]: (role, message, from) => role.leader.activeLeader?.onFollowerPermitsLag(message, from),

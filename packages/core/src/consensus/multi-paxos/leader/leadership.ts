@@ -480,6 +480,7 @@ export class Leadership {
         this.campaignAgain('the roles of the members have changed', activeLeader.era);
       else if (activeLeader.isQuiesced) this.leadershipTransfer.transferToPreferred(activeLeader);
       else this.leadershipTransfer.pollCandidates(activeLeader);
+      if (this.activeLeader !== undefined) this.leadershipTransfer.transferIfDrained(this.activeLeader);
     }
   }
 
@@ -496,6 +497,8 @@ export class Leadership {
   /** Transfers leadership once a successor is ready, by default to the node that has executed the most. */
   onTransferLeadership(request: TransferLeadership): void {
     if (request.otherwise === 'leave') this.requester.onNodeStopping();
+    this.preference.isSelfDrained = request.isDrained ?? this.preference.isSelfDrained;
+    if (request.isDrained === false) return this.requester.scheduleCheck();
     this.leadershipTransfer.startTransfer(this.activeLeader, request);
   }
 

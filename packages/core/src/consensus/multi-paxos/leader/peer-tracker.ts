@@ -6,6 +6,7 @@ import { logShareBytes } from '../shared/log-memory.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import { ExecutionPacer } from './admission/execution-pacer.js';
+import { ExecutorSelector } from './drafts/executor-selector.js';
 import { LogTruncationPolicy } from './log-truncation-policy.js';
 import { ReconfigurationCoordinator } from './members/reconfiguration-coordinator.js';
 import { LearnerTracker } from './peers/learner-tracker.js';
@@ -21,6 +22,7 @@ import { VersionTracker } from './versions/version-tracker.js';
 export class PeerTracker {
   readonly learners: LearnerTracker;
   readonly execution = new ExecutionPacer();
+  readonly executors: ExecutorSelector;
   readonly truncation: LogTruncationPolicy;
   readonly nodeInfo: NodeInfoPoller;
   readonly clocks: ClusterClock;
@@ -36,6 +38,7 @@ export class PeerTracker {
     const { learners, needed } = membershipView.snapshots;
     const peers = new PeerTable();
     this.learners = new LearnerTracker(context, effects, membershipView, peers);
+    this.executors = new ExecutorSelector(context, options);
     this.truncation = new LogTruncationPolicy(
       learners,
       needed,

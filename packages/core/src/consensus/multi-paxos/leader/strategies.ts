@@ -1,6 +1,7 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Random } from '../../../actor/random.js';
 import { ConfigurationError } from '../../../errors.js';
+import type { InitialVersion } from '../../../replication/initial-snapshot.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { InitialSnapshot } from '../../../replication/log/initial-state-assembler.js';
 import { withKind } from '../../../wiring/inherited-parts.js';
@@ -80,9 +81,11 @@ export interface LeaderStrategies {
    */
   readonly guard?: (leader: Phase2Context) => Guard;
   /** Returns the state to record at the start of a new log, if any. `replicatedLog` provides it, and a protocol only passes it on. */
-  readonly initialState?: () => InitialSnapshot | undefined;
+  readonly initialState?: (start?: InitialVersion) => InitialSnapshot | undefined;
   /** @internal Returns the fields of `initial` for a barrier, or undefined unless the state is a value. `replicatedLog` provides it. */
   readonly newFields?: () => Uint8Array | undefined;
+  /** @internal Returns true if the state machine is a value whose entries may need drafts. `replicatedLog` provides it. */
+  readonly needsDrafts?: () => boolean;
   /** Decodes the commands of an entry; none if it has none that this node can decode. `replicatedLog` provides it. */
   readonly commandsOf?: (entry: Entry) => readonly unknown[];
   /** @internal Returns true if an encoded batch contains a command that may grow the state. `replicatedLog` provides it. */
@@ -101,6 +104,7 @@ export const DEFAULT_STRATEGIES: ResolvedStrategies = {
   guard: () => ({ takes: () => true }),
   initialState: () => undefined,
   newFields: () => undefined,
+  needsDrafts: () => false,
   commandsOf: () => [],
   addsData: () => true,
 };

@@ -172,4 +172,8 @@ export class EntryReceiver {
 }
 
 /** The recent log keeps an entry for long after its frame has been handled. */
-const withUnpinnedPayload = (entry: Entry): Entry => ({ ...entry, payload: unpinned(entry.payload) });
+const withUnpinnedPayload = (entry: Entry): Entry => ({
+  ...entry,
+  payload: unpinned(entry.payload),
+  draft: entry.draft && unpinned(entry.draft),
+});

@@ -17,6 +17,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   },
   [Kind.resumeExecution]: (role) => role.checks.onResumeExecution(),
   [Kind.deferredExecutionTimer]: (role) => role.batcher.onDeferredExecutionTimer(),
+  [Kind.draftRequest]: (role, message, from) => role.draftServer.onDraftRequest(message, from),
   [Kind.query]: (role, message, from) => role.queryHandler.onQuery(message, from),
   [Kind.querySliceTimer]: (role) => role.queries.onQuerySliceTimer(),
 
@@ -48,6 +49,10 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   [Kind.votedEndAtShutdown]: (role, message) => role.checkpoints.onVotedEndAtShutdown(message),
   [Kind.finalSnapshotProgressTimer]: (role) => role.checkpoints.onFinalSnapshotProgressTimer(),
 
+  // The size of the data
+  [Kind.measureData]: (role) => role.dataSize.onMeasureData(),
+  [Kind.measureStepTimer]: (role) => role.dataSize.onMeasureStepTimer(),
+
   // Reports, members and versions
   [Kind.acceptorAdmitted]: (role) => role.statusReports.onAcceptorAdmitted(),
   [Kind.progressReportTimer]: (role) => role.statusReports.onProgressReportTimer(),
@@ -62,6 +67,9 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   [Kind.throwReport]: (role, message, from) => role.applyLoop.throws.onThrowReport(message, from),
   [Kind.peerExecutedBatch]: (role, message, from) => role.applyLoop.throws.onPeerExecutedBatch(message, from),
   [Kind.throwReportTimer]: (role) => role.applyLoop.throws.onThrowReportTimer(),
+  [Kind.crashedCommandsReport]: (role, message) => role.crashes.onCrashedCommandsReport(message),
+  [Kind.crashedCommandsTimer]: (role) => role.crashes.onCrashedCommandsTimer(),
+  [Kind.crashRecordPrepared]: (role) => role.draftServer.onCrashRecordPrepared(),
   [Kind.repairRetryTimer]: (role) => role.replicaRecovery.onRepairRetryTimer(),
   [Kind.saveStepTimer]: (role) => role.saver.onSaveStepTimer(),
   [Kind.saveRetryTimer]: (role) => role.saver.onSaveRetryTimer(),

@@ -1,7 +1,11 @@
 import { assertionFailed } from '../../../assertion.js';
+import { digestText } from '../../../encoding/digest.js';
 import type { Entry } from '../../../replication/log/entry.js';
 
 const summaryOf = ({ type, time, session, seq, payload }: Entry) => ({ type, time, session, seq, bytes: payload.length });
+
+/** Returns a digest of the fields that `assertSameChosen` compares. */
+export const identifyingDigestOf = (entry: Entry): number => digestText(Object.values(summaryOf(entry)).join()) >>> 0;
 
 /**
  * Asserts that a chosen slot never changes its value. `chosen` is the entry known to be chosen in `slot`, if any. Only the identifying

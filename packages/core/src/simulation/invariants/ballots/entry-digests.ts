@@ -4,7 +4,7 @@ import { type Entry, EntryType } from '../../../replication/log/entry.js';
 /** Returns a digest of the fields that identify an entry as a value. */
 export const digestOf = (entry: Entry): number => {
   const { type, time, session, seq, floor } = entry;
-  let digest = digestBytes(entry.payload);
+  let digest = digestBytes(entry.payload) ^ (entry.draft === undefined ? 0 : digestBytes(entry.draft));
   digest = Math.imul(digest ^ type, 0x9e3779b1) ^ (digest >>> 15);
   digest = Math.imul(digest ^ (time % 0x7fff_ffff), 0x9e3779b1) ^ (digest >>> 15);
   digest = Math.imul(digest ^ session, 0x9e3779b1) ^ (digest >>> 15);
@@ -32,6 +32,7 @@ const ENTRY_TYPE_LABELS = {
   [EntryType.Barrier]: 'a barrier',
   [EntryType.Members]: 'other members',
   [EntryType.Settled]: 'the end of an era',
+  [EntryType.Part]: 'a part of a draft',
 } as const;
 
 /** Returns a human-readable description of an entry, for violation reports. */

@@ -395,4 +395,5 @@ const ENTRY_TYPE_LABELS = {
   [EntryType.Barrier]: 'barrier',
   [EntryType.Members]: 'members',
   [EntryType.Settled]: 'settled',
+  [EntryType.Part]: 'command',
 } as const;

@@ -34,7 +34,7 @@ const watchDespite = (settlement?: Settlement, seed = 1) => {
   };
   const codecs = { command: codec, result: codec, query: codec, answer: codec };
   const random = new SeededRandom(seed);
-  const client = new MultiPaxosClient(port, codecs, () => {}, 1000, undefined, undefined, undefined, undefined, 1, scheduler, random);
+  const client = new MultiPaxosClient(port, codecs, () => {}, 1000, undefined, undefined, undefined, undefined, scheduler, random);
   return { scheduler, reads, sessions, client, watch: record(watch$(client, 'total')) };
 };
 

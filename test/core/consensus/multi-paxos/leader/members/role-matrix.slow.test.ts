@@ -7,7 +7,7 @@ import { FIRST_SEED, isDeep } from '../../../../../support/tier.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
-const FEATURES = ['foundWith', 'autoJoin', 'placed groups', 'Fast Paxos', 'a restart before', 'a restart after'] as const;
+const FEATURES = ['init', 'autoJoin', 'placed groups', 'Fast Paxos', 'a restart before', 'a restart after'] as const;
 const VOTERS = ['a', 'b', 'c'];
 const DEADLINE_MS = 15_000;
 
@@ -38,7 +38,7 @@ class MatrixCluster extends VirtualCluster {
       );
     super({ topology: initial, parts: [...groups, ...(features.includes('autoJoin') ? [autoJoin()] : [])], seed: FIRST_SEED });
     this.#groups = groups;
-    for (const id of [...VOTERS, 'x']) this.#launch(id, initial.nodes);
+    for (const id of [...VOTERS, 'x']) this.#launch(id, { init: true });
     this.run(1500);
     if (origin === 'added') this.add();
     this.expectWrites('a');
@@ -72,7 +72,7 @@ class MatrixCluster extends VirtualCluster {
   }
 
   startEmpty(): this {
-    this.wipe('x').#launch('x', 'none');
+    this.wipe('x').#launch('x', { init: false });
     return this.run(2000);
   }
 
@@ -81,10 +81,10 @@ class MatrixCluster extends VirtualCluster {
     for (const each of this.#groups) expect(this.outcome(this.node(id).of(each).submit$({ add: 3 }))).toBe(this.#total);
   }
 
-  #launch(id: string, foundWith: readonly string[] | 'none'): void {
+  #launch(id: string, founding: { readonly init: boolean }): void {
     this.start(id, {
       ...(!this.topology.nodes.includes(id) && { join: ['a'] }),
-      ...(this.features.includes('foundWith') && { foundWith }),
+      ...(this.features.includes('init') && founding),
     });
   }
 }

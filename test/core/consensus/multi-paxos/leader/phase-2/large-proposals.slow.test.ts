@@ -30,8 +30,9 @@ const started = async (parts = [files, other]) => {
 };
 
 test.each([
-  { caller: 'a', mbitPerSecond: 4, overtaking: false, transfers: 1 },
-  { caller: 'b', mbitPerSecond: 4, overtaking: false, transfers: 2 },
+  // A transfer takes less than the 2 s after which an entry's timestamp is outdated.
+  { caller: 'a', mbitPerSecond: 4.1, overtaking: false, transfers: 1 },
+  { caller: 'b', mbitPerSecond: 4.6, overtaking: false, transfers: 2 },
   { caller: 'a', mbitPerSecond: 5, overtaking: true, transfers: 1 },
   { caller: 'web', mbitPerSecond: 5, overtaking: true, transfers: 2 },
   // An acceptor ignores an entry whose timestamp is outdated by the time it arrives, until it is resent.

@@ -18,10 +18,13 @@ export interface DeployOptions extends LedgerOptions {
 export const losing = (isLost: (envelope: Envelope) => boolean): Part =>
   decorate('learner', (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter((envelope) => !isLost(envelope))), context));
 
-/** A program whose command `charge` appends `fee()`, which stands for anything outside the value. `note` is deterministic. */
+/**
+ * A program whose command `charge` appends `fee()`, which stands for anything outside the value. `note` is deterministic. Its log is in
+ * format 11, in which the writes of a value are confirmed.
+ */
 export const ledgerWith = (fee: () => number, { isFast, ...settings }: LedgerOptions = {}) =>
   replicated({
-    protocol: (isFast ? fastPaxos : multiPaxos)(settings),
+    protocol: (isFast ? fastPaxos : multiPaxos)({ format: 11, ...settings }),
     initial: { entries: [] as number[] },
     commands: {
       charge: ({ entries }) => entries[entries.push(fee()) - 1] as number,

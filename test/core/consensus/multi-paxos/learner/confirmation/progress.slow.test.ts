@@ -116,6 +116,6 @@ test('two repairs from different nodes at once both end', async () => {
   await cluster.answer(cluster.on('a').note(1));
   const repairs = ['c', 'a'].map((id) => cluster.node(id).repairOthers({ group: 'replicated' }));
   const outcomes = await cluster.settle(Promise.allSettled(repairs));
-  expect(outcomes).toMatchObject(repairs.map(() => ({ reason: { code: 'REPAIR_INCOMPLETE' } })));
+  expect(outcomes).toMatchObject([{ value: ['a', 'b'] }, { reason: { code: 'REPAIR_REFUSED' } }]);
   expect(await cluster.answer(cluster.on('b').note(2))).toBe(2);
 });

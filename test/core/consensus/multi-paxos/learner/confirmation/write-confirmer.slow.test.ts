@@ -1,6 +1,4 @@
 import { colocated, decorate, group, MemoryStorage, multiPaxos, replicated, state, stateMachine, topology, watch$ } from '@synod/core';
-import { epaxos } from '@synod/epaxos';
-import { speculativePaxos } from '@synod/speculative-paxos';
 import { mergeAll, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { follow } from '../../../../../support/follow.js';
@@ -94,6 +92,7 @@ test('reads, watches and feeds on an outvoted replica never show its writes', as
 test('the order of added keys and the command that threw are confirmed too', async () => {
   const programOn = (id: string) =>
     replicated({
+      protocol: multiPaxos({ format: 11 }),
       initial: { keys: {} as Record<string, number> },
       commands: {
         fill: ({ keys }) => Object.keys(Object.assign(keys, id === 'a' ? { y: 1, x: 1 } : { x: 1, y: 1 })),
@@ -342,7 +341,7 @@ describe('cost', () => {
     ['a value with stateCodec', state({ ...rules, stateCodec: codec }), false],
     ['a custom state machine', stateMachine(custom), false],
   ])('the writes of %s are confirmed only if it is tracked', (_, machine, isConfirmed) => {
-    const part = group('total', multiPaxos(), machine as ReturnType<typeof stateMachine<number, number, unknown, number>>);
+    const part = group('total', multiPaxos({ format: 11 }), machine as ReturnType<typeof stateMachine<number, number, unknown, number>>);
     const cluster = new VirtualCluster({ parts: [part] }).startAll();
     const written = follow(cluster.node('a').of(part).submit$(1));
     cluster.run(1000);
@@ -351,21 +350,6 @@ describe('cost', () => {
     cluster.outcome(cluster.node('a').of(part).submit$(1));
     expect([written.value, kept.length > 0]).toEqual([1, isConfirmed]);
   });
-});
-
-const TOTAL = state({ initial: { total: 0 }, apply: (value, _: number) => ++value.total, read: () => 0 });
-
-test.each([
-  ['EPaxos', (options: { readonly confirm?: false }) => epaxos(TOTAL, undefined, options)],
-  ['Speculative Paxos', (options: { readonly confirm?: false }) => speculativePaxos(TOTAL, options)],
-])('%s cannot confirm writes, and runs a value only with confirm: false', (_, protocol) => {
-  const add = (options = {}) => {
-    const part = group('total', protocol(options));
-    const cluster = new VirtualCluster({ parts: [part] }).startAll();
-    return cluster.settle(cluster.node('a').of(part).submit(1));
-  };
-  expect(() => add()).toThrow('confirm: false');
-  return expect(add({ confirm: false })).resolves.toBe(1);
 });
 
 test('a storage without keepUnsynced keeps the confirmed state in its log', async () => {
@@ -378,7 +362,7 @@ test('a storage without keepUnsynced keeps the confirmed state in its log', asyn
   expect(cluster.run(3000).failures).toMatchObject([{ code: 'REPLAY_DIFFERS' }]);
 });
 
-test.each([10, 11])('the messages of confirmation are sent only in format 11, which every member supports: format %i', async (format) => {
+test.each([10, 11, 12])('a value sends the messages of confirmation only in format 11: format %i', async (format) => {
   const kinds = new Set<string>();
   const taps = ['proposer', 'acceptor', 'learner'].map((role) =>
     decorate(role, (actor) => (mailbox$, context) => actor(mailbox$.pipe(tap(({ message }) => kinds.add(message.kind))), context)),

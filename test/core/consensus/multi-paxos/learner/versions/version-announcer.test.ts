@@ -40,7 +40,7 @@ test('a learner announces a new version only while the migration succeeds on its
   expect(sent).toEqual([]);
   catchingUp.behind = 0;
   version.announce();
-  expect(sent).toEqual([{ kind: 'synod:versionSupported', version: 2, waits: true }]);
+  expect(sent).toEqual([{ kind: 'synod:versionSupported', version: 2, waits: true, trialMs: 0 }]);
   // A command of the old version creates data that the migration does not expect.
   isOdd = true;
   now = 12_000;

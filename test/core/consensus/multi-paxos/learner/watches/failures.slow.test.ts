@@ -44,7 +44,8 @@ describe('a watch is at most a second later than a read, if its replica', () => 
 });
 
 test('a client leaves a follower that keeps falling behind', () => {
-  const table = startTable({ clients: 0 });
+  // In format 11 the follower runs the slow commands too.
+  const table = startTable({ clients: 0, settings: { format: 11 } });
   const { cluster, put, outside, servers } = table;
   const slow = cluster.follower();
   const { values } = watchAt(table, slow);
@@ -57,8 +58,7 @@ test('a client leaves a follower that keeps falling behind', () => {
 });
 
 test('a watch does not go back when it moves to a replica that is behind', () => {
-  // Both followers stay behind, so neither could confirm the write.
-  const table = startTable({ clients: 0, settings: { confirm: false } });
+  const table = startTable({ clients: 0 });
   const { cluster, put, taps, count } = table;
   const leader = cluster.leader();
   const { values } = watchAt(table, leader);
@@ -156,17 +156,19 @@ describe('with replicas that cannot park reads, as in 0.12', () => {
     return table;
   };
 
-  test('watches follow the log without downloading it, and read only after it has grown', () => {
+  test('watches follow the log without downloading it, and an outside variable within seconds', () => {
     const { cluster, watch, put, received, outside, msUntil } = startOld();
     const watches = Array.from({ length: 100 }, (_, key) => watch('web0', key));
     cluster.run(3000);
     put(99, 9);
     expect(msUntil(() => watches[99]?.values.length === 2)).toBeLessThan(200);
     cluster.run(1000);
-    outside.runs.length = 0;
-    cluster.run(3000);
+    [outside.runs.length, outside.offset] = [0, 1];
+    cluster.run(4000);
+    expect(watches[0]?.values).toEqual([7, 8]);
+    expect(outside.runs.length).toBeLessThanOrEqual(2 * watches.length);
     const pages = received.flatMap(({ message }) => (message.kind === Kind.changePageChunk ? [message.bytes.length] : []));
-    expect([new Set(pages), outside.runs, cluster.log]).toEqual([new Set([0]), [], []]);
+    expect([new Set(pages), cluster.log]).toEqual([new Set([0]), []]);
   });
 
   test('expensive watches leave the replica time for ordinary reads', () => {

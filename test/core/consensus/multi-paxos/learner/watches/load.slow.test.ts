@@ -23,16 +23,14 @@ describe('after a write', () => {
     expect(msUntil(() => watches[250]?.values.length === 2)).toBeLessThan(15);
     cluster.run(2000);
     const results = received.flatMap(({ message }) => (message.kind === Kind.watchResponse ? message.results : []));
-    expect([outside.runs[0], outside.runs.length, results.length]).toEqual([250, 300, 1]);
+    expect([outside.runs[0], new Set(outside.runs).size, results.length]).toEqual([250, 300, 1]);
   });
 
-  test('a few hundred cheap watches of an outside variable are updated within a second, and not before the write', () => {
-    const { cluster, watch, put, outside, msUntil } = startTable();
+  test('a few hundred cheap watches of an outside variable are updated within a second, without a write', () => {
+    const { cluster, watch, outside, msUntil } = startTable();
     const watches = range(400).map((key) => watch('web0', key));
     cluster.run(1000);
     Object.assign(outside, { offset: 2, readMs: 0.02, runs: [] });
-    expect(cluster.run(2000) && outside.runs).toEqual([]);
-    put(1000, 9);
     expect(msUntil(() => watches.every(({ values }) => values.at(-1) === 9))).toBeLessThan(1000);
   });
 

@@ -140,7 +140,12 @@ export class ChangeFeedClient {
   }
 
   /** Yields the changes of a batch, starting at command number `first`. `needsState` is stored in their positions. */
-  *#changesIn({ slot, time, commands: bytes, results }: ExecutedBatch, log: string, first: number, needsState: boolean): Generator<Change> {
+  *#changesIn(
+    { slot, index = slot, time, commands: bytes, results }: ExecutedBatch,
+    log: string,
+    first: number,
+    needsState: boolean,
+  ): Generator<Change> {
     const { codecs, batches } = this.decoder;
     const read = readResults(results);
     const outcomes = 'outcomes' in read ? read.outcomes.map((outcome) => outcomeFor(codecs.result, outcome)) : undefined;
@@ -158,7 +163,7 @@ export class ChangeFeedClient {
       // After a batch's last command, point the resume position at the next slot: learners may have discarded this one when the reader
       // resumes.
       const position = formatPosition(log, i < last ? { slot, index: i + 1 } : { slot: slot + 1, index: 0 }, needsState);
-      yield { command: commands[i], result: values?.[i], position, index: slot, time };
+      yield { command: commands[i], result: values?.[i], position, index, time };
     }
   }
 

@@ -15,7 +15,7 @@ import {
 import { bytesKey } from '../../../../encoding/bytes-key.js';
 import { RefusedError } from '../../../../errors.js';
 import type { Codec } from '../../../../replication/codec.js';
-import { READ_VERSION, type WatchConditions } from '../../../../replication/watchable.js';
+import type { WatchOptions } from '../../../../replication/watchable.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
 import { type ParkReads, WATCH_POLL_MS, type WatchResponse } from '../../messages/watches.js';
 import type { CallDispatcher } from '../call-dispatcher.js';
@@ -57,7 +57,7 @@ export class QueryWatcher {
   ) {
     const calls = (this.#calls = new WatchCalls(dispatcher, environment));
     const [logEnd, reads] = [() => this.#logEnd, () => this.#byId.values()];
-    this.#versions = new VersionGate(Number, () => activeVersion$(dispatcher, (begin) => calls.call$(begin)));
+    this.#versions = new VersionGate(() => activeVersion$(dispatcher, (begin) => calls.call$(begin)));
     this.#connection = new WatchConnection(
       { logEnd, reads, onResponse: (response) => this.#onSessionResponse(response) },
       port,
@@ -81,7 +81,8 @@ export class QueryWatcher {
     return this.#calls.pending;
   }
 
-  watch$(query: unknown, { timeout, [READ_VERSION]: version = 1 }: WatchConditions): Observable<unknown> {
+  /** The watch waits until `version` of the state machine is active. */
+  watch$(query: unknown, { timeout }: WatchOptions, version: number): Observable<unknown> {
     return new Observable((subscriber) => {
       if (this.#subscribers++ === 0) this.#connection.start();
       subscriber.add(() => --this.#subscribers === 0 && this.#disconnect());

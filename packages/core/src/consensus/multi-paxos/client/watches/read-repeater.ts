@@ -6,6 +6,8 @@ const MAX_READS_PER_ROUND = 128;
 /** Rounds grow while they take at most this much longer, in ms, than the fastest one, which is mostly the round trip. */
 const MAX_ROUND_WORK_MS = 25;
 const MIN_PAUSE_MS = 10;
+/** The interval at which reads are repeated although the log has not grown, because they may use a clock. */
+const IDLE_PASS_INTERVAL_MS = 2000;
 /**
  * The pause after a round, as a multiple of its duration and at most. The limit applies after a round that has waited for the end of an
  * outage. A replica that is `full` of watches needs its remaining time for ordinary calls.
@@ -24,13 +26,14 @@ export interface RepeaterHost {
 }
 
 /**
- * Repeats the reads that no replica has parked as ordinary reads, after the log has grown. It runs them in rounds, and pauses in proportion
+ * Repeats the reads that no replica has parked as ordinary reads, after the log has grown or time has passed. It runs them in rounds, and pauses in proportion
  * to their duration, so that the slower a replica is, the less it is asked.
  */
 export class ReadRepeater {
   /** The reads that remain of the current pass, last first. */
   #remaining: WatchedRead[] = [];
   #readsPerRound = 1;
+  #nextIdlePassAt: number | undefined;
   #fastestMs = Number.POSITIVE_INFINITY;
   /** The current round, or the pause after it. */
   #activity = Subscription.EMPTY;
@@ -41,7 +44,7 @@ export class ReadRepeater {
     private readonly scheduler: SchedulerLike,
   ) {}
 
-  /** Call when the log has grown, or a read is no longer parked. */
+  /** Call when the log has grown, a read is no longer parked, or a poll has ended. */
   wake(): void {
     if (this.#activity.closed) this.#runRound();
   }
@@ -56,7 +59,11 @@ export class ReadRepeater {
     const end = host.logEnd();
     let reads = this.#takeRound();
     if (reads.length === 0) {
-      this.#remaining = [...host.unparked()].filter(({ readAt }) => readAt < end).reverse();
+      const unparked = [...host.unparked()];
+      const isIdlePass = scheduler.now() >= (this.#nextIdlePassAt ?? Number.POSITIVE_INFINITY);
+      if (isIdlePass || unparked.length === 0) this.#nextIdlePassAt = undefined;
+      else this.#nextIdlePassAt ??= scheduler.now() + IDLE_PASS_INTERVAL_MS;
+      this.#remaining = unparked.filter(({ readAt }) => isIdlePass || readAt < end).reverse();
       // The reads may have become more expensive since the last pass.
       [this.#readsPerRound, this.#fastestMs] = [1, Number.POSITIVE_INFINITY];
       reads = this.#takeRound();

@@ -29,8 +29,8 @@ type Route = 'direct' | 'relayed';
 /** Decides whether the leader grants the `LeadershipRequest` of a preferred node. (`RULES.md` §14) */
 export class LeaderPreference {
   #suspendedUntil = Number.NEGATIVE_INFINITY;
-  /** The incarnation of each preferred node when the suspension began. */
-  #incarnations = new Map<string, number | undefined>();
+  /** True while this node is drained, unless the operator has transferred this group to it since. */
+  isSelfDrained = false;
   /**
    * By route and node, the time of the last grant, and the number of grants since the node last kept its leadership. The routes count
    * separately, so that earlier restarts do not prolong the outage of a cut.
@@ -46,9 +46,24 @@ export class LeaderPreference {
     readonly hasLostData: (node: string, members?: readonly Member[]) => boolean = () => false,
   ) {}
 
-  /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
-  readonly order = (): readonly string[] =>
-    this.#explicitOrder() ?? this.#withData(this.membershipView.preferredLeaders(this.context.self.group));
+  /** Returns the preferred leaders, best first and drained nodes last, or an empty list if there is no preference. */
+  readonly order = (): readonly string[] => {
+    const order = this.#explicitOrder() ?? this.#withData(this.membershipView.preferredLeaders(this.context.self.group));
+    return order.some(this.isDrained) ? order.toSorted((a, b) => Number(this.isDrained(a)) - Number(this.isDrained(b))) : order;
+  };
+
+  readonly isDrained = (node: string): boolean =>
+    node === this.context.self.node ? this.isSelfDrained : lastHeartbeatOf(this.context, node)?.isDrained === true;
+
+  /** The drained voters without which the others are no quorum. Undefined if there are none. */
+  get neededDrainedVoters(): readonly string[] | undefined {
+    const { acceptors, quorum } = this.membershipView;
+    const needed = acceptors.filter(this.isDrained).filter((drained) => {
+      const others = new Set(this.#withData(acceptors).filter((node) => node !== drained && isNodeAlive(this.context, node)));
+      return !quorum.isPhase1(others) || !quorum.isPhase2(others);
+    });
+    return needed.length > 0 ? needed : undefined;
+  }
 
   /** Returns the only members that may campaign in a configuration, or an empty list if `election` does not restrict them. */
   listedLeadersOf(configuration: Configuration): readonly string[] {
@@ -100,22 +115,21 @@ export class LeaderPreference {
     return this.isEnforced && node !== other && this.order().find((each) => each === node || each === other) === node;
   }
 
-  /** Returns true during a suspension, unless `node` has restarted. A rolling restart would otherwise leave all leaders on one node. */
-  isSuspendedFor(node: string): boolean {
-    return this.context.now() < this.#suspendedUntil && this.#incarnations.get(node) === lastHeartbeatOf(this.context, node)?.incarnation;
+  get isSuspended(): boolean {
+    return this.context.now() < this.#suspendedUntil;
   }
 
   /** A transfer to the most preferred node ends a suspension. */
   onSuspendPreference({ successor }: SuspendPreference): void {
+    if (successor === this.context.self.node) this.isSelfDrained = false;
     this.#suspendedUntil = this.context.now() + (successor === this.order()[0] ? 0 : SUSPENSION_MS);
-    this.#incarnations = new Map(this.order().map((node) => [node, lastHeartbeatOf(this.context, node)?.incarnation]));
     this.#grants.clear();
   }
 
   /** Returns true if the leader should yield to a node that reaches it directly. */
   grants(request: LeadershipRequest, leading: LeaderTerm): boolean {
     const { node, readyMs } = request;
-    if (this.context.now() < this.#suspendedUntil || !this.outranks(node, this.context.self.node)) return false;
+    if (this.isSuspended || !this.outranks(node, this.context.self.node)) return false;
     if (this.#earlyLosses('direct', node, leading) === 0) return leading.isQuiesced || readyMs >= PROBATION_MS;
     return this.#hasPassed('direct', request, leading);
   }

@@ -20,12 +20,18 @@ const TRANSFER_BACKOFF = { first: 60_000, times: 4 };
 /** Max time for a preferred node to show that it has caught up. It then repeats its request. */
 const PREFERRED_TRANSFER_TIMEOUT_MS = 2000;
 
+/** Min time in ms between the transfers of a drained node, whose successor may be unable to lead. */
+const DRAIN_RETRY_MS = 10_000;
+
 const ELECTED_AGAIN = 'it was elected again';
 
 /** Leadership transfer: hands the active leader's role to another node, once one is ready to take over. */
 export class LeadershipTransfer {
   /** The earliest time (`at`) to offer leadership to the group's preferred node again, and the `pause` in ms to wait after that attempt. */
   #rebalanceBackoff = { at: Number.NEGATIVE_INFINITY, pause: TRANSFER_BACKOFF.first };
+  /** The last transfer that this node has started by itself, because it is drained. */
+  #drainRequest: TransferLeadership | undefined;
+  #nextDrainAt = Number.NEGATIVE_INFINITY;
   #pending: PendingTransfer | undefined;
   /** The last transfer that a preferred node has requested. */
   #preferredRequest: TransferLeadership | undefined;
@@ -113,16 +119,42 @@ export class LeadershipTransfer {
     const caughtUp = candidates.filter(
       (node) => this.#hasNoLearner(node) || pending.isCaughtUp(this.peerTracker.learners.reportOf(node), now),
     );
-    const next = this.#mostAdvancedOf(caughtUp) ?? (isExpired && otherwise === 'leave' ? this.#mostAdvancedOf(candidates) : undefined);
+    // A drained node is the last resort, and none for another drained node's own attempt, or the two would take turns.
+    const { isDrained } = this.preference;
+    const acceptsDrained = pending.request !== this.#drainRequest && (isExpired || candidates.every(isDrained));
+    const undrained = caughtUp.filter((node) => !isDrained(node));
+    const ready = undrained.length === 0 && acceptsDrained ? caughtUp : undrained;
+    const next = this.#mostAdvancedOf(ready) ?? (isExpired && otherwise === 'leave' ? this.#mostAdvancedOf(candidates) : undefined);
     if (next !== undefined) {
       this.#end(ELECTED_AGAIN);
       const isPreferred = pending.request === this.#preferredRequest;
       if (isPreferred) this.preference.recordGrant('direct', next, leading);
-      else if (otherwise === 'stay' && this.preference.order().length > 0)
+      else if (otherwise === 'stay' && this.#needsSuspension(pending.request, next))
         for (const node of this.peerTracker.membershipView.mayLead)
           this.effects.send(this.context.address('leader', node), { kind: Kind.suspendPreference, successor: next });
       this.#transferTo(next, leading, isPreferred ? `${next} is preferred as leader` : `it was asked to transfer leadership to ${next}`);
     } else if (isExpired) this.#end(this.#noSuccessorReason(candidates, to, leading.commit));
+  }
+
+  /** A drain needs no suspension, because the drained node ranks last. A drained successor must learn that it is to keep the group. */
+  #needsSuspension({ to, isDrained }: TransferLeadership, successor: string): boolean {
+    return isDrained !== true && (this.preference.order().length > 0 || (to !== undefined && this.preference.isDrained(successor)));
+  }
+
+  /** Passes on a leadership that this node has won although it is drained, once another node can take it. */
+  transferIfDrained(leading: ActiveLeader): void {
+    const { preference } = this;
+    if (!preference.isSelfDrained || this.#pending !== undefined || this.context.now() < this.#nextDrainAt) return;
+    if (this.#candidates(undefined).every(preference.isDrained)) return;
+    this.#nextDrainAt = this.context.now() + DRAIN_RETRY_MS;
+    this.#drainRequest = {
+      kind: Kind.transferLeadership,
+      to: undefined,
+      within: PREFERRED_TRANSFER_TIMEOUT_MS,
+      otherwise: 'stay',
+      isDrained: true,
+    };
+    this.startTransfer(leading, this.#drainRequest);
   }
 
   /** Hands over leadership once the membership change that removed this node is complete. */
@@ -156,7 +188,7 @@ export class LeadershipTransfer {
     const next = this.preference.order().find((node) => isNodeAlive(context, node));
     if (next === undefined || next === context.self.node || learners.executedBy(next) < commit) return undefined;
     const { at, pause: delayMs } = this.#rebalanceBackoff;
-    if (context.now() < at || this.preference.isSuspendedFor(next)) return undefined;
+    if (context.now() < at || this.preference.isSuspended || this.preference.isDrained(next)) return undefined;
     this.#rebalanceBackoff = { at: context.now() + delayMs, pause: TRANSFER_BACKOFF.times * delayMs };
     return next;
   }

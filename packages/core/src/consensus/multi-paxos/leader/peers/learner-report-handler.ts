@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
-import type { ExecutionReport, LearnerState, NextDeadlineReport, ProgressReport } from '../../messages.js';
+import type { ExecutionReport, LearnerState, NextDeadlineReport, ProgressReport, SlowDraftReport } from '../../messages.js';
 import type { Leadership } from '../leadership.js';
 import type { PeerTracker } from '../peer-tracker.js';
 
@@ -31,6 +31,10 @@ export class LearnerReportHandler {
     const { activeLeader } = this.leader;
     this.peers.execution.onReport(report, activeLeader?.phase2.next ?? 0, this.context.now());
     activeLeader?.backlog.scheduleFlush();
+  }
+
+  onSlowDraftReport({ ms }: SlowDraftReport): void {
+    this.peers.executors.onSlowStep(ms);
   }
 
   onLearnerState(state: LearnerState): void {

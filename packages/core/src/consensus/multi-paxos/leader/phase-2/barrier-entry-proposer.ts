@@ -1,4 +1,6 @@
-import { drawSecret } from '../../../../replication/initial-snapshot.js';
+import { hasDrafts } from '../../../../replication/format-rules.js';
+import type { InitialVersion } from '../../../../replication/initial-snapshot.js';
+import { drawSecret } from '../../../../replication/legacy/group-secret.js';
 import { barrierEntry, type Entry, EntryType, OLDEST_LIVE_FORMAT } from '../../../../replication/log/entry.js';
 import {
   type InitialSnapshot,
@@ -22,6 +24,8 @@ import type { Phase2 } from './proposals.js';
  * legacy log. (`RULES.md` §16)
  */
 export class BarrierEntryProposer {
+  /** The number of barriers that this leader has proposed. */
+  count = 0;
   /** The slot of this leader's first own entry (the barrier); `Infinity` until one is assigned. */
   #slot = Number.POSITIVE_INFINITY;
   #format: number;
@@ -48,7 +52,7 @@ export class BarrierEntryProposer {
     private readonly backlog: Backlog,
     learner: LearnerState,
     found: readonly Entry[],
-    private readonly initialState: () => InitialSnapshot | undefined = () => undefined,
+    private readonly initialState: (start?: InitialVersion) => InitialSnapshot | undefined = () => undefined,
     private readonly newFields: () => Uint8Array | undefined = () => undefined,
   ) {
     // A newer format is adopted only once its barrier is executed, or this leader could revive a switch that a deposed leader abandoned.
@@ -110,11 +114,12 @@ export class BarrierEntryProposer {
     this.#propose();
   }
 
-  /** Activates a state machine version that all learners support, by proposing another barrier entry that names it. */
-  activateVersion(version: number): void {
-    if (version <= this.#version) return;
+  /** Activates a state machine version that all learners support, by proposing another barrier entry that names it. `draft` holds the migration. */
+  activateVersion(version: number, draft?: Uint8Array): void {
+    if (version <= this.#version && draft === undefined) return;
     this.#version = version;
-    this.#propose();
+    // New fields would change the state from which the migration was computed.
+    this.#propose([draft === undefined ? this.#entry() : { ...this.#entry(this.newFields() && new Uint8Array(0)), draft }]);
   }
 
   /**
@@ -136,10 +141,15 @@ export class BarrierEntryProposer {
    * must not have executed a command.
    */
   proposeInitialState(): boolean {
-    const initial = this.#initialStateEnd === 0 ? this.initialState() : undefined;
+    if (this.#initialStateEnd > 0) return false;
+    const { ballot, options, context } = this.leader;
+    const at = { index: this.phase2.next, time: this.leader.stamp() };
+    const migrates = this.#version > 1 && hasDrafts(this.#format);
+    const initial = this.initialState(
+      migrates ? { version: this.#version, at, declaration: { secret: drawSecret(context.random), fields: new Uint8Array(0) } } : undefined,
+    );
     if (initial === undefined) return false;
-    const { ballot, options } = this.leader;
-    const barrier = barrierEntry(this.leader.stamp(), ballotName(ballot), this.#format, this.#version);
+    const barrier = barrierEntry(at.time, ballotName(ballot), this.#format, this.#version);
     const entries = initialStateEntries(barrier, initial, Math.min(MESSAGE_CHUNK_BYTES, options.commandBytes + options.batchBytes));
     this.#initialStateEnd = this.phase2.next + entries.length;
     // The initial state has its fields already. Its parts may be chosen in any order, so each needs a secret.
@@ -159,6 +169,7 @@ export class BarrierEntryProposer {
   #propose(entries: readonly Entry[] = [this.#entry()]): void {
     this.#firstFormat = undefined;
     this.#isDeferred = false;
+    this.count++;
     this.phase2.propose(entries);
     this.backlog.scheduleFlush();
   }

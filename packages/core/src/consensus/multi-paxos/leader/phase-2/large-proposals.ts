@@ -1,4 +1,4 @@
-import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
+import { contentBytesOf, type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { Kind } from '../../messages/kinds.js';
 import { LinkDelays } from '../../shared/link-delays.js';
 import { LARGE_MESSAGE_BYTES, LinkSpeed } from '../../shared/link-speed.js';
@@ -47,4 +47,4 @@ export class LargeProposals {
   }
 }
 
-const isLarge = ({ payload }: Entry): boolean => payload.length > LARGE_MESSAGE_BYTES;
+const isLarge = (entry: Entry): boolean => contentBytesOf(entry) > LARGE_MESSAGE_BYTES;

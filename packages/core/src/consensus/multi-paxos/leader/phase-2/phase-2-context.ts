@@ -38,4 +38,8 @@ export interface Phase2Context {
   isWitnessFull?(): boolean;
   /** @internal Returns true while commands wait at the leader, so that proposers should not be invited to bypass it. */
   isBacklogged?(): boolean;
+  /** @internal Returns true if a batch takes effect only with a draft. */
+  usesDrafts?(): boolean;
+  /** @internal Returns true while a write needs the next slots, so that they must not be opened to other nodes. */
+  isReserved?(): boolean;
 }

@@ -26,8 +26,9 @@ export class VersionHandler {
   }
 
   onVersionSupported(program: VersionSupported, { node }: Address): void {
-    const { versions } = this.peers;
+    const { versions, executors } = this.peers;
     versions.record(node, program);
+    executors.migrationMs = Math.max(executors.migrationMs, program.trialMs ?? 0);
     if (!versions.waitsForOperator) this.leader.activeLeader?.activateVersion();
   }
 

@@ -17,7 +17,7 @@ export class VersionTracker {
     private readonly peers: PeerTable,
   ) {}
 
-  record(node: string, { version, waits }: VersionSupported): void {
+  record(node: string, { version, waits }: Pick<VersionSupported, 'version' | 'waits'>): void {
     this.peers.of(node).program = { version, waits, at: this.context.now(), incarnation: this.#incarnationOf(node) };
   }
 

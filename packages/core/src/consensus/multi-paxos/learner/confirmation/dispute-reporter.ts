@@ -149,7 +149,7 @@ export class DisputeReporter {
   get blockedReason(): string | undefined {
     if (this.#missing.length === 0) return undefined;
     const nodes = this.#missing.join(' and ');
-    return `the replicas have made different writes, and cannot decide between them without ${nodes}, so new commands are refused. Start ${nodes}. If that is impossible, run "synod repair --from NODE" with the node whose state should be kept`;
+    return `the replicas have made different writes, and cannot decide between them without ${nodes}, so new commands are refused. Start ${nodes}. If that is impossible, run "synod repair --from NODE" with a node that has all acknowledged writes, or restore the cluster if none has`;
   }
 
   /** Call before replying to a request, so that a new client receives a refusal before it sends a command. */

@@ -20,6 +20,8 @@ export class TieBreaker {
   /** The last round that this replica has started, and when. */
   #candidacy = { round: -1, at: Number.NEGATIVE_INFINITY };
   #tiedSince: number | undefined;
+  /** True while this replica collects promises on the operator's order. */
+  #isNominated = false;
 
   constructor(
     private readonly voter: LocalVoter,
@@ -33,7 +35,8 @@ export class TieBreaker {
     if (!chain.isEnforced) return 'passive';
     if (!this.voter.hasState) return 'stateless';
     if (this.voter.copied.verdict === 'abstain') return 'copied';
-    if (this.voter.hasYielded) return 'outnumbered';
+    // No other replica starts a round while this one does not count as stuck.
+    if (this.voter.hasYielded) return this.#isNominated ? 'contested' : 'outnumbered';
     let isContested = this.voter.contradictsVote;
     for (const { differsAt } of peers.all) isContested ||= differsAt > chain.confirmed.next;
     if (!isContested && !this.#hasAbstention) return 'agreeing';
@@ -145,9 +148,20 @@ export class TieBreaker {
     this.host.onRoundEntered();
   }
 
-  /** Wins a round without any promise, and counts the whole state as confirmed. Only the operator may decide that. */
+  /** Starts a round on the operator's order, unless it has done so. Returns false if a higher round has superseded it. */
+  nominate(): boolean {
+    if (!this.#isNominated) this.#startRound();
+    this.#isNominated = true;
+    return this.#candidacy.round === this.voter.record.promised;
+  }
+
+  withdraw(): void {
+    this.#isNominated = false;
+  }
+
+  /** Wins the round of `nominate` without the replicas that are down, and counts the whole state as confirmed. */
   force(): void {
-    this.#startRound();
+    this.withdraw();
     this.voter.chain.confirm(this.voter.chain.head.next);
     this.enterRound();
   }

@@ -23,6 +23,9 @@ const STALLED_AFTER_MS = 5000;
 /** Number of unconfirmed slots at which a replica stops executing. It keeps a checksum for each, also in its snapshots. */
 const MAX_UNCONFIRMED_SLOTS = 32_768;
 
+/** Time in ms for which a repair waits for the report of a node that sends no heartbeats. */
+const REPORT_TIMEOUT_MS = 1000;
+
 /** The services of the learner that owns the confirmer. */
 export interface ConfirmerHost extends ReplayPolicy {
   readonly log: RecentLog;
@@ -186,8 +189,8 @@ export class WriteConfirmer {
     voter.persist();
     this.#stalledSince = undefined;
     if (this.gate.release()) this.#hasUnannounced = true;
-    // A snapshot may have waited for this.
-    if (confirmed.next < chain.membersEnd || this.#sender.standing !== 'agreeing') this.healthContext.wake();
+    // A snapshot or a draft may have waited for this.
+    if (confirmed.next < chain.membersEnd || !chain.isActive || this.#sender.standing !== 'agreeing') this.healthContext.wake();
   }
 
   /** Takes over the positions that others, or this replica before its restart, have confirmed. Returns false if it is outvoted. */
@@ -320,6 +323,34 @@ export class WriteConfirmer {
     this.voter.onSaved();
     this.update();
     if (this.#isInUse && this.voter.chain.isEnforced) this.#request('report');
+  }
+
+  /**
+   * Checks that this replica's state includes every write that a responding node knows to be confirmed. Call it repeatedly from `since` on,
+   * and then `onChosen` or `withdraw`. A claim that contradicts the state outvotes it meanwhile, as always.
+   */
+  checkClaims(since: number): 'pending' | 'superseded' | 'included' {
+    const { chain, electorates, peers, record } = this.voter;
+    if (!chain.isConfirming) return 'included';
+    const { context, self } = this.healthContext;
+    const { learners, witnesses } = electorates.current;
+    const isSilent = (node: string): boolean => node === self || (peers.isDown(node) && context.now() >= since + REPORT_TIMEOUT_MS);
+    const haveAll = (nodes: readonly string[], test: (peer: Peer) => boolean): boolean =>
+      nodes.map((node) => [node, peers.get(node)] as const).every(([node, peer]) => isSilent(node) || (peer !== undefined && test(peer)));
+    // The promises stop all confirmations, so a state that the reports already refute must not ask for them.
+    const haveReported = this.voter.hasReachedClaim && haveAll([...learners, ...witnesses], ({ heardAt }) => heardAt > since);
+    if (haveReported && !this.#ties.nominate()) return 'superseded';
+    const havePromised =
+      haveReported && haveAll(learners, ({ report }) => report.standing === 'passive' || report.promised === record.promised);
+    if (havePromised && [...peers.all].every(({ pendingClaim }) => pendingClaim === undefined)) return 'included';
+    this.#request('report');
+    return 'pending';
+  }
+
+  /** Ends `checkClaims` without a choice. A tie-break then completes the round. */
+  withdraw(): void {
+    this.#ties.withdraw();
+    this.update();
   }
 
   /** Makes this replica's state the group's, on the operator's order. */

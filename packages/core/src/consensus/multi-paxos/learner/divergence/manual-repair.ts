@@ -48,7 +48,7 @@ interface ManualRepairParts {
   readonly saver: Pick<StateSaver, 'isWaitingToRetry' | 'prepare' | 'progress' | 'reset' | 'retryNow'>;
   readonly repair: Pick<ReplicaRepair, 'abandon' | 'noteProgress'>;
   readonly divergence: Pick<DivergenceHandler, 'allies'>;
-  readonly confirmer: Pick<WriteConfirmer, 'onChosen'>;
+  readonly confirmer: Pick<WriteConfirmer, 'checkClaims' | 'onChosen' | 'withdraw'>;
   readonly record: Pick<HealthRecord, 'isWriting'>;
   readonly replicaRecovery: Pick<ReplicaRecovery, 'resumeServing'>;
   readonly auditor: Pick<StateAuditor, 'cancel' | 'compareAgain'>;
@@ -56,6 +56,8 @@ interface ManualRepairParts {
 
 /** The operator's command that makes the other replicas copy one replica's state, on that replica and on the others. (`RULES.md` §13) */
 export class ManualRepair {
+  /** A command whose replica must first prove that it has all acknowledged writes. Nothing is replaced until then. */
+  #candidate: { readonly discardUnsaved: boolean; readonly since: number } | undefined;
   #command: Command | undefined;
   /** The last command of another replica. */
   #request:
@@ -86,12 +88,27 @@ export class ManualRepair {
   }
 
   onRepairOthers({ discardUnsaved }: RepairOthers): void {
-    if (this.isChosen) return;
+    if (this.isChosen || this.#candidate !== undefined) return;
+    this.#candidate = { discardUnsaved, since: this.healthContext.context.now() };
+    this.onCopyRequestTimer();
+  }
+
+  #checkCandidate(discardUnsaved: boolean, since: number): void {
+    const { context, effects, retryMs, self } = this.healthContext;
+    const refusal = this.#refusal;
+    if (refusal !== undefined) return this.#end('refused', refusal);
+    const claims = this.parts.confirmer.checkClaims(since);
+    if (claims === 'included') return this.#begin(discardUnsaved);
+    if (claims === 'superseded') return this.#end('refused', 'another repair or a tie-break is choosing a state. Wait for its outcome');
+    if (context.now() < since + TIMEOUT_MS) return effects.startTimer('copyRequest', retryMs, { kind: Kind.copyRequestTimer });
+    this.#end('refused', `${self} has not been able to verify that it has all acknowledged writes. ${LOSS_ADVICE}`);
+  }
+
+  #begin(discardUnsaved: boolean): void {
     const { healthContext } = this;
     const { catchUp, saver, divergence, replicaRecovery } = this.parts;
     const { context, replica } = healthContext;
-    const refusal = this.#refusal;
-    if (refusal !== undefined) return this.#end('refused', refusal);
+    this.#candidate = undefined;
     const { allies } = divergence;
     const responses = new Map(healthContext.peers.filter((node) => !allies.includes(node)).map((node) => [node, undefined]));
     this.#command = {
@@ -120,6 +137,8 @@ export class ManualRepair {
     const { replica, membershipView, self } = this.healthContext;
     const { status, record, source } = replica.health.current;
     if (!membershipView.learners.includes(self) || replica.next === 0) return `${self} has no state of this group. Choose another node`;
+    if (replica.guardsWrites && (status.cause === 'outvoted' || status.cause === 'replay differs'))
+      return `the state of ${self} differs from the acknowledged one: ${status.reason}. ${LOSS_ADVICE}`;
     if (status.state === 'serving' || status.cause === 'tied' || (status.state === 'checking' && status.cause === 'outvoted'))
       return undefined;
     // The hooks cannot be reverted, and after a restart the state may be only an older checkpoint.
@@ -129,6 +148,7 @@ export class ManualRepair {
   }
 
   onCopyRequestTimer(): void {
+    if (this.#candidate !== undefined) return this.#checkCandidate(this.#candidate.discardUnsaved, this.#candidate.since);
     const command = this.#command;
     if (command === undefined) return;
     const { healthContext } = this;
@@ -167,7 +187,8 @@ export class ManualRepair {
     const { healthContext } = this;
     const copied = [...(this.#command?.responses ?? [])].flatMap(([node, response]) => (response?.stage === 'copied' ? [node] : []));
     const hasRun = this.isChosen;
-    this.#command = undefined;
+    this.#command = this.#candidate = undefined;
+    this.parts.confirmer.withdraw();
     emitEvent(healthContext.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
     if (hasRun) this.parts.auditor.compareAgain();
   }
@@ -217,6 +238,9 @@ export class ManualRepair {
     return this.healthContext.replica.health.current.source?.donors.join() === donor;
   }
 }
+
+const LOSS_ADVICE =
+  'Nothing was replaced. Start the nodes that are down, or choose another node. Only a restore can give up acknowledged writes (docs/backup.md)';
 
 const RESTORE_ADVICE =
   'Restore its saved state instead, after making room if it could not save that (docs/troubleshooting.md#undo-a-repair)';

@@ -77,7 +77,7 @@ export const replayDivergedError = (mismatch: string, where: 'node' | 'copy'): A
   const advice =
     where === 'node'
       ? `${REPLAY_ADVICE}. If no program can repeat those results, restore the cluster from its data directories with that option`
-      : "Nothing was written. To keep the results that callers received, read or restore this data with the previous program. Only if those results may change, set the protocol option changedReplay: 'accept', and remove it before you start the nodes (docs/upgrade-your-application.md)";
+      : "Nothing was written. To keep the results that callers received, read or restore this data with the previous program. Only if those results may change, set the protocol option changedReplay: 'accept', and remove it before you start the nodes (docs/reference/determinism.md)";
   return new ApplyError(
     'REPLAY_DIFFERS',
     `${mismatch}. Either a command was changed without a new version, or it depends on a clock, on randomness or on something else outside the state. ${advice}`,
@@ -92,5 +92,5 @@ export const LOST_VOTE_TEXT =
 export const lostVoteError = (mismatch: string): ApplyError =>
   new ApplyError(
     'REPLAY_DIFFERS',
-    `${mismatch}. ${LOST_VOTE_TEXT}. If that fails too, a command may have changed: use the program that the nodes ran (docs/upgrade-your-application.md). Nothing was written. If no other directory or backup is left, the protocol option changedReplay: 'accept' continues, but can lose acknowledged writes (docs/backup.md)`,
+    `${mismatch}. ${LOST_VOTE_TEXT}. If that fails too, a command may have changed: use the program that the nodes ran (docs/reference/determinism.md). Nothing was written. If no other directory or backup is left, the protocol option changedReplay: 'accept' continues, but can lose acknowledged writes (docs/backup.md)`,
   );

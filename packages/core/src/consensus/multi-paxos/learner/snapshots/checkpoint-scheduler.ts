@@ -4,6 +4,7 @@ import type { ReconfigurationSnapshotRequest, VotedEndAtShutdown } from '../../m
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
 import type { ChangeLogSaver } from '../change-feed/change-log-saver.js';
 import type { WriteConfirmer } from '../confirmation/write-confirmer.js';
+import type { CrashedCommands } from '../drafts/crashed-commands.js';
 import type { ExecutionBatcher } from '../execution-batcher.js';
 import type { CrashGuard } from '../health/crash-guard.js';
 import type { HealthContext } from '../health/health-context.js';
@@ -31,6 +32,7 @@ interface CheckpointSchedulerParts {
   readonly repair: Pick<ReplicaRepair, 'checkDamage'>;
   readonly supervisor: Pick<HealthSupervisor, 'recordRepair' | 'stopIfFailed'>;
   readonly confirmer: Pick<WriteConfirmer, 'onStateSaved' | 'rewriteIdleRecord'>;
+  readonly crashes: Pick<CrashedCommands, 'compact'>;
   readonly record: Pick<HealthRecord, 'write'>;
   readonly batcher: Pick<ExecutionBatcher, 'flush' | 'markAwaited'>;
   readonly permissions: Pick<ReplicaPermissions, 'holds' | 'may'>;
@@ -138,7 +140,7 @@ export class CheckpointScheduler {
     }
     // Delete the replay digests that the snapshot covers, unless fragments of an incoming snapshot are on disk. Both share the auxiliary
     // storage, so the digests are then deleted later, with the fragments.
-    const hasRewritten = this.parts.confirmer.rewriteIdleRecord();
+    const hasRewritten = [this.parts.crashes.compact(), this.parts.confirmer.rewriteIdleRecord()].includes(true);
     if ((replay.compact(snapshots.next) || hasRewritten) && !catchUp.fetcher.hasFragmentsOnDisk) effects.clearAside(retained);
     if (!this.isInstallUnsaved) catchUp.onStateSaved();
     reports.reportSnapshot(snapshots.next);

@@ -119,11 +119,6 @@ export class SnapshotWriter {
     return this.replica.bytesOnDisk ?? this.#stateSize.estimated;
   }
 
-  /** A recent `estimate` that may also be read after the machine has closed its files. */
-  get lastEstimate(): number {
-    return this.#bytesOnDisk ?? this.#stateSize.estimated;
-  }
-
   /** True while a snapshot that was explicitly requested through `request` is not durable yet. */
   get isRequested(): boolean {
     return this.#ordinaryNext < this.#requestedBelow;

@@ -3,12 +3,14 @@ import type { Replica } from '../../../../replication/replica.js';
 import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 
 /**
- * Requests a snapshot of a replicated value when it switches to a new version, or when a log that does not record its initial state is
- * upgraded. Once that snapshot is durable, a restart needs neither the earlier versions nor `initial`.
+ * Requests a snapshot of a replicated value when it switches to a new version, when a log that does not record its initial state is
+ * upgraded, or when its replicas stop running commands. Once that snapshot is durable, a restart needs neither the earlier versions, nor
+ * `initial`, nor the earlier commands.
  */
 export class SwitchSnapshotTrigger {
   #version: number;
   #recordsInitialState: boolean;
+  #hasRequestedForDrafts = false;
   /** The slot after the last switch. */
   #switchedBelow = 0;
 
@@ -24,6 +26,11 @@ export class SwitchSnapshotTrigger {
   executed(): void {
     const { replica } = this;
     const { version, initial } = replica;
+    const { chain } = replica;
+    if (!chain.isActive && chain.head.next > this.snapshots.next && !this.#hasRequestedForDrafts) {
+      this.#hasRequestedForDrafts = true;
+      this.snapshots.request(replica.next);
+    }
     const isRecorded = recordsInitialState(replica.format);
     if ((version === this.#version && isRecorded === this.#recordsInitialState) || initial.isIncomplete) return;
     const isUpgraded = isRecorded && !this.#recordsInitialState && initial.version === undefined;

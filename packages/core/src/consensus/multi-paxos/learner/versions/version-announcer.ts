@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { describeFailure, formatThrown } from '../../../../replication/apply-errors.js';
+import { NEWEST_FORMAT } from '../../../../replication/log/entry.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { emitEvent } from '../../../../status/events.js';
 import { Kind } from '../../messages/kinds.js';
@@ -28,6 +29,7 @@ const TRIAL_MIGRATION_INTERVAL_MS = { small: 10_000, large: 60_000 };
 export class VersionAnnouncer {
   /** True if the last trial of migrating a copy of the state to the newer state machine version did not throw. */
   #trialSucceeded = false;
+  #trialMs = 0;
   #announcements = 0;
   #nextTrialAt: number;
   /** The slot after the last one in the log that the local acceptor recovered at startup. Undefined until it has reported that. */
@@ -39,6 +41,8 @@ export class VersionAnnouncer {
     private readonly membershipView: MembershipView,
     private readonly replica: Replica,
     private readonly catchingUp: { readonly behind: number },
+    /** The newest log format that this program may start. */
+    private readonly format: number = NEWEST_FORMAT,
   ) {
     this.#nextTrialAt = replica.next === 0 ? Number.NEGATIVE_INFINITY : context.now() + TRIAL_MIGRATION_DELAY_MS;
   }
@@ -77,7 +81,12 @@ export class VersionAnnouncer {
     if (this.#isStateUnknown || !this.#canMigrate) return;
     const waits = this.replica.waitsForOperator;
     for (const node of this.membershipView.mayLead)
-      this.effects.send(this.context.address('leader', node), { kind: Kind.versionSupported, version: newestVersion, waits });
+      this.effects.send(this.context.address('leader', node), {
+        kind: Kind.versionSupported,
+        version: newestVersion,
+        waits,
+        trialMs: this.#trialMs,
+      });
   }
 
   /**
@@ -89,19 +98,26 @@ export class VersionAnnouncer {
     if (now < this.#nextTrialAt || this.catchingUp.behind > 0) return this.#trialSucceeded;
     this.#trialSucceeded = false;
     try {
-      this.replica.tryNewestVersion();
+      this.replica.tryNewestVersion(this.format);
       this.#trialSucceeded = true;
+      this.#trialMs = Math.ceil(this.context.now() - now);
     } catch (error) {
-      const problem = `the state machine stays at version ${this.replica.version}, because "migrate" fails on a copy of the state:`;
-      // The path to a value that is not data has keys of the state.
-      const summary = describeFailure(error).replace(/(?<= is not data): .*/s, '. The log has its path');
-      emitEvent(this.effects, { event: 'migration failed', reason: `${problem} ${summary}` });
-      this.context.logger.warn(`${problem} ${formatThrown(error)}`);
+      this.reportFailure(error);
     }
     const intervalMs = this.replica.isSmall ? TRIAL_MIGRATION_INTERVAL_MS.small : TRIAL_MIGRATION_INTERVAL_MS.large;
     // If nothing is executed yet, repeat the trial migration soon: the log may only seem empty, and have entries that are still to be
     // fetched.
     this.#nextTrialAt = now + (this.replica.next === 0 ? TRIAL_MIGRATION_DELAY_MS : intervalMs);
     return this.#trialSucceeded;
+  }
+
+  /** Reports that the migration has thrown, and withdraws this node's support until the next trial. */
+  reportFailure(error: unknown): void {
+    this.#trialSucceeded = false;
+    const problem = `the state machine stays at version ${this.replica.version}, because "migrate" fails on a copy of the state:`;
+    // The path to a value that is not data has keys of the state.
+    const summary = describeFailure(error).replace(/(?<= is not data): .*/s, '. The log has its path');
+    emitEvent(this.effects, { event: 'migration failed', reason: `${problem} ${summary}` });
+    this.context.logger.warn(`${problem} ${formatThrown(error)}`);
   }
 }

@@ -35,6 +35,8 @@ class ParkedRead {
   /** The encoded outcome of the last run, which saw all slots below `index`. */
   result = new Uint8Array(0) as Uint8Array;
   index = -1;
+  /** The sweep during which it last ran. */
+  sweep = 0;
   queue: Set<ParkedRead> | undefined;
   /** The amount that is charged to the budget. */
   bytes = 0;
@@ -54,14 +56,14 @@ const firstOf = <T>(set: ReadonlySet<T>): T | undefined => set.values().next().v
 
 /**
  * The reads that clients have parked on a replica, and the order in which they are repeated. Read sets decide only that order: every read
- * runs again after the log has grown. Each is in one of three queues, oldest run first.
+ * runs again in each sweep, because it may use a clock. Each is in one of three queues, oldest run first.
  */
 export class ParkedReads {
   subscriptions = 0;
   /** The memory in bytes that this group has charged to the budget. */
   bytes = 0;
-  /** The sweep repeats the reads that have not seen all slots below this one. */
-  sweepsBelow = 0;
+  /** The number of the current sweep, which repeats the reads that have not run since it began. */
+  sweep = 0;
   readonly #byQuery = new Map<string, ParkedRead>();
   /** New reads, and those with a written key in their read set. */
   readonly #affected = new Set<ParkedRead>();
@@ -135,9 +137,14 @@ export class ParkedReads {
   }
 
   #nextIn(lane: WatchLane): ParkedRead | undefined {
-    const oldest = firstOf(lane === 'sweep' ? this.#unaffected : this.#untracked);
-    const outdated = oldest !== undefined && oldest.index < (lane === 'sweep' ? this.sweepsBelow : this.replica.next) ? oldest : undefined;
-    if (lane === 'sweep' || (outdated !== undefined && this.#wasAffectedLast)) return outdated;
+    const untracked = firstOf(this.#untracked);
+    if (lane === 'sweep') {
+      const unaffected = firstOf(this.#unaffected);
+      const oldest = untracked !== undefined && untracked.sweep < (unaffected?.sweep ?? this.sweep) ? untracked : unaffected;
+      return oldest !== undefined && oldest.sweep < this.sweep ? oldest : undefined;
+    }
+    const outdated = untracked !== undefined && untracked.index < this.replica.next ? untracked : undefined;
+    if (outdated !== undefined && this.#wasAffectedLast) return outdated;
     return firstOf(this.#affected) ?? outdated;
   }
 
@@ -150,6 +157,7 @@ export class ParkedReads {
     if (!hasResult(outcome) || !this.charge(bytes - read.bytes)) return this.#evict(read);
     read.bytes = bytes;
     read.index = this.replica.next;
+    read.sweep = this.sweep;
     if (!sameBytes(result, read.result)) {
       // The result may be a view of a slab.
       read.result = result.slice();

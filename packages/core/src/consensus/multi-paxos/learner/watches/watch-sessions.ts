@@ -116,7 +116,7 @@ export class WatchSessions {
       else this.#releaseInFlight(session);
     }
     this.#sendResults();
-    if (++this.#ticks % TICKS_PER_POLL === 0) this.#reads.sweepsBelow = next;
+    if (++this.#ticks % TICKS_PER_POLL === 0) this.#reads.sweep++;
     if (this.#ticks % TICKS_PER_POLL === 0 && contact !== undefined) this.#limitQuiescence(contact);
     if (this.#ticks % LOAD_TICKS === 0) this.#measureLoad();
     this.#lanes.prompt.schedule(next);
@@ -208,7 +208,7 @@ export class WatchSessions {
   #refuseIfReplaced(): void {
     const { version, changes } = this.replica;
     if (version === this.#version && changes.restores === this.#restores) return;
-    [this.#version, this.#restores, this.#reads.sweepsBelow] = [version, changes.restores, 0];
+    [this.#version, this.#restores] = [version, changes.restores];
     for (const session of this.#sessions.values()) this.#refuse(session);
   }
 

@@ -4,14 +4,14 @@ import type { BenchOptions } from './options.js';
 import { LibraryCluster } from './publish/library-cluster.js';
 import { median } from './report.js';
 
-/** The applications with `confirm: false` and with the default, by protocol. */
+/** The applications in log format 11 and with the default, by protocol. */
 const APPLICATIONS = {
-  'multi-paxos': ['unconfirmedMultiPaxos', 'multiPaxos'],
-  'fast-paxos': ['unconfirmedFastPaxos', 'fastPaxos'],
+  'multi-paxos': ['confirmedMultiPaxos', 'multiPaxos'],
+  'fast-paxos': ['confirmedFastPaxos', 'fastPaxos'],
 } as const;
 
 const HEAD = [
-  '| Protocol | Nodes | Callers | Writes/s, `confirm: false` | Writes/s, default | Ratio (middle half) | CPU µs per write, `confirm: false` | CPU µs per write, default |',
+  '| Protocol | Nodes | Callers | Writes/s, format 11 | Writes/s, default | Ratio (middle half) | CPU µs per write, format 11 | CPU µs per write, default |',
   '|---|---|---|---|---|---|---|---|',
 ];
 
@@ -43,12 +43,8 @@ const compare = async (clusters: readonly LibraryCluster[], clients: number, opt
   return [...medians('perSecond'), `${median(ratios).toFixed(2)} (${low} to ${high})`, ...medians('cpuMicroseconds')];
 };
 
-/** Measures the writes of a replicated map with and without confirmation, over TCP and with files, in clusters of each of the `sizes`. */
-export const measureConfirmation = async (
-  sizes: readonly number[],
-  options: BenchOptions,
-  print: (line: string) => void,
-): Promise<void> => {
+/** Measures the writes of a replicated map with confirmation and with drafts, over TCP and with files, in clusters of the `sizes`. */
+export const measureDrafts = async (sizes: readonly number[], options: BenchOptions, print: (line: string) => void): Promise<void> => {
   mkdirSync(resolve(options.directory), { recursive: true });
   const directory = mkdtempSync(join(resolve(options.directory), 'bench-'));
   for (const line of HEAD) print(line);
@@ -64,7 +60,7 @@ export const measureConfirmation = async (
           for (const clients of options.clients)
             print(`| ${[protocol, size, clients, ...(await compare(clusters, clients, options))].join(' | ')} |`);
         };
-        await use(0, (unconfirmed) => use(1, (confirmed) => printRows(unconfirmed, confirmed)));
+        await use(0, (confirmed) => use(1, (drafted) => printRows(confirmed, drafted)));
       }
   } finally {
     rmSync(directory, { recursive: true, force: true });
