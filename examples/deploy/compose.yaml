@@ -1,5 +1,7 @@
 # Three nodes of the store on one machine, with Prometheus and Grafana. README.md creates the file .env with its secrets.
-#   docker compose --file examples/deploy/compose.yaml up --build --detach --wait
+#   docker compose --file examples/deploy/compose.yaml up --build --detach
+# Once, when the nodes run:
+#   docker compose --file examples/deploy/compose.yaml exec kv-a synod init
 name: synod
 
 x-node: &node

@@ -1,4 +1,5 @@
-import { autoJoin, colocated, memoryStorage, type Node, type Part, service } from '@synod/core';
+import { autoJoin, colocated, createNode, memoryStorage, type Node, type Part, service } from '@synod/core';
+import { TRANSPORT } from '@synod/core/transport';
 import { natsTransport } from '@synod/transport-nats';
 import { tcpTransport } from '@synod/transport-tcp';
 import { zmqTransport } from '@synod/transport-zmq';
@@ -6,6 +7,7 @@ import { expect, test } from 'vitest';
 import { counters } from '../support/counters.js';
 import { freePorts } from '../support/machine.js';
 import { runningNatsServer } from '../support/nats-server.js';
+import { part } from '../support/part.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 
@@ -47,15 +49,37 @@ test.each(Object.entries(NETWORKS))('a lone founder that has lost its data rejoi
   await expect.poll(() => isAdmitted('a'), { timeout: 60_000 }).toBe(true);
 });
 
-test.each(Object.entries(NETWORKS))('a founder waits for the answers of the joining nodes in foundWith over %s', async (_, open) => {
+test.each(Object.entries(NETWORKS))('a founder and a joining node wait until the cluster is initialized over %s', async (_, open) => {
   const { founder, transport } = await open();
-  const starting = new Map<string, Pick<Node, 'status'>>();
+  const starting = new Map<string, Pick<Node, 'status' | 'init'>>();
   const watch = (self: string) => service((node) => ({ start: async () => void starting.set(self, node), stop: async () => {} }));
   const nodes = new RealTimeNodes({ parts: (self) => [transport(self), memoryStorage(), counters, watch(self)] });
-  const foundWith = ['a', 'b', 'c'];
-  const join = (self: string) => nodes.start({ self, join: [founder], foundWith });
-  const early = [nodes.start({ self: 'a', cluster: colocated(['a']), foundWith }), join('b')];
-  await expect.poll(() => starting.get('a')?.status().foundingWait?.reason).toMatch(/^c has not answered/);
-  await Promise.all([...early, join('c')]);
-  expect(await nodes.node('c').of(counters).submit({ add: 5 }, LONG_DEADLINE)).toBe(5);
+  const started = [
+    nodes.start({ self: 'a', cluster: colocated(['a']), init: false }),
+    nodes.start({ self: 'b', join: [founder], init: false }),
+  ];
+  await expect.poll(() => starting.get('a')?.status().foundingWait?.advice).toContain('"synod init"');
+  expect([starting.get('b')?.init(), starting.get('a')?.init()]).toEqual([false, true]);
+  await Promise.all(started);
+  expect(await nodes.node('b').of(counters).submit({ add: 5 }, LONG_DEADLINE)).toBe(5);
+});
+
+test.each<[string, Part, boolean]>([
+  ['TCP on loopback', tcpTransport({ listen: '127.0.0.1:7101', peers: { b: 'localhost:7102' } }), true],
+  ['TCP with a remote peer', tcpTransport({ listen: '127.0.0.1:7101', peers: { b: 'shop-b.invalid:7101' } }), false],
+  ['ZeroMQ on loopback', zmqTransport({ bind: 'tcp://127.0.0.1:7101', peers: { b: 'tcp://[::1]:7102' } }), true],
+  ['ZeroMQ with a remote peer', zmqTransport({ bind: 'tcp://127.0.0.1:7101', peers: { b: 'tcp://shop-b.invalid:7101' } }), false],
+  ['NATS on loopback', natsTransport({ servers: 'nats://127.0.0.1:4222' }), true],
+  ['NATS with a remote server', natsTransport({ servers: 'nats://nats.invalid:4222' }), false],
+])('only a local transport is a development setup: %s', (_, transport, isLocal) => {
+  let found: boolean | undefined;
+  const watch = part(({ onActivation }) =>
+    onActivation(TRANSPORT, (_, each) => {
+      found = each.isLocal;
+      return each;
+    }),
+  );
+  // The node is not started, so it opens no socket.
+  createNode({ self: 'a', cluster: colocated(['a', 'b']) }, transport, watch, memoryStorage(), counters);
+  expect(found).toBe(isLocal);
 });

@@ -1,8 +1,10 @@
 import { colocated, type Logger, silentLogger } from '@synod/core';
-import { OPEN_ACCESS } from '@synod/core/internal';
+import { OPEN_ACCESS, SECRETS } from '@synod/core/internal';
+import { ClusterSecret } from '@synod/core/internal/text';
 import type { AccessOptions } from '@synod/core/text';
 import type { Transport } from '@synod/core/transport';
 import { ZmqTransport } from '@synod/transport-zmq';
+import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, test, vi } from 'vitest';
 import { TcpTransport } from '../../packages/transport-tcp/src/tcp-transport.js';
 import { freePorts } from '../support/machine.js';
@@ -120,6 +122,20 @@ describe.each(['TCP', 'ZeroMQ'] as const)('%s', (kind) => {
     expect(openAccessOf(a)).toEqual({ peers: [] });
     expect(openAccessOf(closed)).toBeUndefined();
     expect(closed.log).toEqual([]);
+  });
+
+  test.each<AccessOptions>([
+    { secret: NEW, alternateSecret: OLD },
+    { secret: OLD, alternateSecret: NEW },
+  ])('a node disconnects and refuses a client with a revoked secret, and serves the others (%#)', async (access) => {
+    const { start, clientAddress } = await network();
+    const [a, b, web] = [await start('a', access), await start('b', { secret: NEW }), await start('web', { secret: OLD })];
+    await exchange(web, a);
+    const disconnected = firstValueFrom(web.transport.status$.pipe(filter(({ status }) => status === 'disconnected')));
+    for (const secret of a.transport[SECRETS]) secret.setRevoked(new ClusterSecret(OLD).fingerprints);
+    await disconnected;
+    await expect(web.transport.identify(clientAddress)).rejects.toThrow(/SYNOD_SECRET/);
+    await exchange(a, b);
   });
 
   test('a short secret is refused', async () => {

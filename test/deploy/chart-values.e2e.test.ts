@@ -47,7 +47,7 @@ test.each(byTier([RELEASE_0_7], [RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_
     const values = execFileSync('git', ['show', `${release}:examples/deploy/helm/values.yaml`], { cwd: CHART });
     writeFileSync(join(chart, 'values.yaml'), values);
     const [reused, current] = [chart, CHART].map((path) => render('synod', path, '--set', 'backup.enabled=true,image=kv:1'));
-    for (const kind of ['StatefulSet', 'ConfigMap', 'Service', 'NetworkPolicy', 'Job', 'CronJob'] as const)
+    for (const kind of ['StatefulSet', 'Service', 'NetworkPolicy', 'Job', 'CronJob'] as const)
       expect(reused!(kind)).toEqual(current!(kind));
   },
 );
@@ -91,7 +91,7 @@ test('the transport values become variables, and open the client port of ZeroMQ'
 test('the update check is skipped in a rollback and by the override, and no job changes members while all pods stop', () => {
   const ofKind = renderChart('synod', 'replicas=5');
   expect(actionsOf(ofKind)).toEqual({
-    none: 'reconcile synod 5',
+    none: 'init synod 5',
     'pre-upgrade': 'prepare synod 5',
     'pre-rollback': 'prepare synod 5 --force',
   });
@@ -221,16 +221,11 @@ test('a misspelt port in "insecure" is refused', () => {
   expect(() => renderChart('synod', 'insecure=peers')).toThrow(/insecure/);
 });
 
-test('founding waits for all replicas or is forbidden, and a change of either restarts no pod', () => {
-  const rendered = ['replicas=0', 'replicas=4', 'foundWith=none'].map((values) =>
-    renderChart('chat', 'envFrom[0].secretRef.name=own', values),
-  );
-  const pods = [0, 1, 2, 3].map((i) => `chat-${i}=chat-${i}.chat.prod.svc:7101`);
-  const maps = rendered.map((ofKind) => ofKind('ConfigMap')[0]!);
-  expect(maps.map(({ data }) => data.SYNOD_FOUND_WITH)).toEqual([pods.slice(0, 3).join(), pods.join(), 'none']);
-  const [first, ...others] = rendered.map((ofKind) => nodesOf(ofKind).template);
-  expect(others).toEqual([first, first]);
-  expect(first!.spec.containers[0].envFrom).toEqual([{ configMapRef: { name: maps[0]!.metadata.name } }, { secretRef: { name: 'own' } }]);
+test('only an installation founds a cluster, and not that of a restored one', () => {
+  const actionsOf = (...values: string[]) =>
+    renderChart('chat', ...values)('Job').flatMap(({ spec }) => spec.template.spec.containers[0].args?.[0] ?? []);
+  expect(actionsOf()).toContain('init');
+  for (const values of ['init=false', 'restore.cluster=shop-2']) expect(actionsOf(values)).not.toContain('init');
 });
 
 test.each([

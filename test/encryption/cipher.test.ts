@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { Session } from 'node:inspector/promises';
 import type { Keys } from '@synod/encryption';
 import { expect, onTestFinished, test } from 'vitest';
-import { Cipher } from '../../packages/encryption/src/cipher.js';
+import { Cipher, isEmpty } from '../../packages/encryption/src/cipher.js';
 import { decryptByHand } from './decrypt-by-hand.js';
 
 const [one, two] = [randomBytes(32), randomBytes(32)];
@@ -56,7 +56,7 @@ test.each(['k', 'k'.repeat(64)])('an empty and a one-byte plaintext are distingu
   const cipher = new Cipher({ current: name, keys: { [name]: one } });
   for (const text of ['', 'x']) {
     const ciphertext = cipher.encrypt(Buffer.from(text), 'here');
-    expect([cipher.isEmpty(ciphertext), outcome(cipher, ciphertext)]).toEqual([text === '', text]);
+    expect([isEmpty(ciphertext), outcome(cipher, ciphertext)]).toEqual([text === '', text]);
   }
 });
 

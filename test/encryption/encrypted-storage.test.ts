@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { MemoryStorage } from '@synod/core';
+import { MemoryStorage, silentLogger } from '@synod/core';
 import type { Recovered, RecoveredRole, Storage } from '@synod/core/storage';
+import type { Keys } from '@synod/encryption';
 import { EMPTY, of, throwError } from 'rxjs';
 import { expect, test, vi } from 'vitest';
 import { EncryptedStorage } from '../../packages/encryption/src/encrypted-storage.js';
@@ -115,6 +116,26 @@ test.each([
   now(encrypted.close());
   const found = now(new EncryptedStorage(storageOn(disk).storage, keys).open(IDENTITY));
   expect(checkpointOf(found, 'g/learner')?.map(({ length }) => length)).toEqual([200 * KB, 200 * KB]);
+});
+
+test('a disk without room for the re-encryption opens with the old data, and the next start with room completes it', () => {
+  let free = 1000 * KB;
+  const disk = Object.assign(new MemoryDisk(), { space: () => of({ free, total: 2000 * KB }) });
+  const [rotated, warn] = [{ current: 'new', keys: { new: randomBytes(32) } }, vi.fn()];
+  const run = (ring: Keys, use?: (storage: Storage) => void) => {
+    const storage = new EncryptedStorage(storageOn(disk).storage, ring, { ...silentLogger, warn });
+    const recovered = now(storage.open(IDENTITY));
+    use?.(storage);
+    now(storage.close());
+    return checkpointOf(recovered, ROLE)?.length;
+  };
+  run(keys, (storage) => now(storage.checkpoint(ROLE, 0, state)));
+  const both = { ...rotated, keys: { ...keys.keys, ...rotated.keys } };
+  free = 100 * KB;
+  expect(run(both)).toBe(2);
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`no room to encrypt ${ROLE} with key new`));
+  free = 1000 * KB;
+  expect([run(both), run(rotated)]).toEqual([2, 2]);
 });
 
 test('the wrapped storage can iterate a checkpoint repeatedly only if the state allows that', () => {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { decryptedStream, encryptedStream } from '@synod/encryption';
-import { streamKeyName } from '@synod/encryption/internal';
+import { decryptedIfEncrypted } from '@synod/encryption/internal';
 import { expect, test } from 'vitest';
 import { pieces } from '../support/storage.js';
 import { decryptByHand } from './decrypt-by-hand.js';
@@ -67,9 +67,14 @@ test('a stream that is not encrypted is refused after its first four bytes', asy
   await expect(decrypt(pieces('text'))).rejects.toMatchObject({ code: 'NOT_ENCRYPTED' });
 });
 
-test('streamKeyName reads the name of the key from the first 70 bytes, and returns undefined for other data', async () => {
-  const name = 'k'.repeat(64);
-  const ciphertext = Buffer.concat(await collect(encryptedStream(pieces('first'), { current: name, keys: { [name]: keys.keys.one } })));
-  expect([streamKeyName(ciphertext.subarray(0, 70)), streamKeyName(ciphertext)]).toEqual([name, name]);
-  for (const at of [0, 4]) expect(streamKeyName(ciphertext.map((byte, i) => (i === at ? 1 : byte)))).toBeUndefined();
+test('decryptedIfEncrypted asks for the key that a stream names, and leaves other data unchanged', async () => {
+  const ciphertext = Buffer.concat(await encrypt(pieces('first')));
+  const asked: string[] = [];
+  const keyNamed = (name: string): Uint8Array => {
+    asked.push(name);
+    return keys.keys.one;
+  };
+  for (const chunks of [split(ciphertext, 1), pieces('fir', 'st')])
+    expect(String(Buffer.concat(await collect(decryptedIfEncrypted('it', chunks, keyNamed))))).toBe('first');
+  expect(asked).toEqual(['one']);
 });

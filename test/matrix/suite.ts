@@ -1,5 +1,7 @@
 import { backupCopy, colocated, restoreNode } from '@synod/core';
+import { ENVIRONMENT } from '@synod/core/internal';
 import { decryptedStream, encryptedStream } from '@synod/encryption';
+import { ContainerModule } from 'inversify';
 import { firstValueFrom } from 'rxjs';
 import { expect, vi } from 'vitest';
 import { CLOCK_OFFSET_MS, type Cluster, echo, GROUPS, KEYS, LONG_DEADLINE, type Observed, SHOP } from './cluster.js';
@@ -122,6 +124,9 @@ const membership: Step = async (cluster) => {
     expect(await cluster.node('new').of(GROUPS.cells).read('key', LONG_DEADLINE)).toMatchObject({ value: 'value' });
 };
 
+/** No backup has a group without a log. */
+const withoutRegisters = new ContainerModule(({ bind }) => void bind(ENVIRONMENT).toConstantValue({ SYNOD_RETIRED_GROUPS: 'cells' }));
+
 const backupAndRestore: Step = async (cluster) => {
   const { encryption } = cluster.row;
   const groups = [cluster.ledger, ...cluster.otherLogs];
@@ -136,7 +141,7 @@ const backupAndRestore: Step = async (cluster) => {
   await cluster.stopAll();
   const options = { self: 'restored', name: 'restored', cluster: colocated(['restored']) };
   const copy = backupCopy('backup', () => (encryption ? decryptedStream(chunks, KEYS) : chunks));
-  await restoreNode(options, [copy], cluster.storageOf('restored'), ...groups);
+  await restoreNode(options, [copy], cluster.storageOf('restored'), ...groups, withoutRegisters);
   await cluster.start(options);
   expect(await cluster.pay('restored')).toBe(cluster.total);
   await expectOtherLogs(cluster, 'restored');

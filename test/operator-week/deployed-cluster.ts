@@ -54,7 +54,7 @@ export class DeployedCluster extends VirtualCluster {
   groups: readonly GroupSpec[];
   /** The lines of the operator's current program, by group. A line that was removed again is undefined. */
   readonly lines = new Map<string, ProtocolLine | undefined>();
-  foundWith: NodeOptions['foundWith'];
+  init: NodeOptions['init'];
   /** The option `seeds` of the initial nodes, and further `join` addresses of the others. */
   seeds: readonly string[];
   /** The machines on one side of a partition. */
@@ -67,12 +67,12 @@ export class DeployedCluster extends VirtualCluster {
     readonly deployment: Deployment,
     seed: number,
   ) {
-    const { nodes, roles, groups, clients = [], seeds = [], foundWith } = deployment;
+    const { nodes, roles, groups, clients = [], seeds = [], needsInit } = deployment;
     const initial = topology(Object.fromEntries(nodes.map((id) => [id, roles?.[id] ?? ['*']])));
     super({ topology: initial, parts: groups.map((spec) => keyList(spec, initial)), mayFail: true, seed });
     this.groups = groups;
     this.seeds = seeds;
-    this.foundWith = foundWith && nodes;
+    this.init = needsInit ? false : undefined;
     for (const id of [...nodes, ...clients]) this.machine(id);
     if (deployment.slowLinks) this.delayOf = drawDelays(new SeededRandom(seed));
     this.#simulateLinks();
@@ -155,14 +155,14 @@ export class DeployedCluster extends VirtualCluster {
 
   #optionsOf(machine: Machine): StartOptions {
     const { id, isClient, forgetsJoin, lists } = machine;
-    const { name, initial, seeds, foundWith } = this;
+    const { name, initial, seeds, init } = this;
     const common = [...lists.values(), memoryTransport(this.memoryNetwork)];
     const addresses = [...new Set([...initial.nodes, ...seeds, ...this.servers.map((each) => each.id)])];
     if (isClient) return { name, isClient, join: addresses, parts: common };
     const place = initial.nodes.includes(id) || forgetsJoin ? { cluster: initial, seeds } : { join: addresses };
     const memory = constantPart(MEMORY, { isShort: () => machine.shortOf === 'memory' });
     const parts = [...common, memory, memoryStorage(this.volume(id)), ...(this.deployment.autoJoin ? [autoJoin()] : [])];
-    return { name, ...place, ...(foundWith && { foundWith }), parts };
+    return { name, ...place, init, parts };
   }
 
   #simulateLinks(): void {

@@ -57,13 +57,13 @@ export const drawDeployment = (random: SeededRandom, isOn: Switches): Deployment
       ...(isOn('quorum rules') && random.chance(700) && { quorums: random.pick(QUORUM_SHAPES) }),
     };
   };
-  const foundWith = random.pick(['none', 'none', 'list', undefined] as const);
+  const needsInit = random.pick([true, true, true, false]);
   return {
     nodes,
     ...(Object.keys(roles).length > 0 && { roles }),
     groups: ['orders', 'stock'].slice(0, isOn('placement') ? 2 : random.between(1, 2)).map(drawGroup),
     ...(isOn('clients') && { clients: ['web'] }),
-    ...(foundWith && { foundWith }),
+    ...(needsInit && { needsInit }),
     ...(isOn('seeds') && { seeds: NAMES.slice(nodes.length, nodes.length + 2) }),
     ...(isOn('autoJoin') && { autoJoin: true }),
     ...(isOn('short logs') && { shortLogs: true }),
@@ -74,11 +74,11 @@ export const drawDeployment = (random: SeededRandom, isOn: Switches): Deployment
 /** Draws a deployment as under the Helm chart, which starts with one node or three and grows. */
 export const drawUniformDeployment = (random: SeededRandom): Deployment => {
   const nodes = NAMES.slice(0, random.pick([1, 3]));
-  const foundWith = random.pick(['list', 'list', 'none', undefined] as const);
+  const needsInit = random.pick([true, true, true, false]);
   return {
     nodes,
     groups: ['orders', 'stock', 'users'].map((name) => ({ name })),
-    ...(foundWith && { foundWith }),
+    ...(needsInit && { needsInit }),
     ...(random.chance(500) && { seeds: NAMES.slice(nodes.length, nodes.length + 2) }),
     autoJoin: true,
     slowLinks: true,

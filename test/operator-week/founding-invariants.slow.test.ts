@@ -7,7 +7,8 @@ import { OperatedCluster } from './operated-cluster.js';
 
 /** Returns a running cluster that has acknowledged a write without any violation. */
 const observed = (initial: string, all: string) => {
-  const cluster = new OperatedCluster([...initial], [...all]).launch(...all);
+  const cluster = new OperatedCluster([...initial], true).launch(...all);
+  cluster.init = false;
   const invariants = new FoundingInvariants(cluster);
   const run = (ms: number): void => {
     for (let left = ms; left > 0; left -= 250) invariants.observe(cluster.run(250).running.map((id) => cluster.node(id).status()));
@@ -30,7 +31,7 @@ test('a restored volume that joins the existing cluster is reported', () => {
   expect(violated()).toEqual(['restored data']);
 });
 
-test('a founder that ignores foundWith is reported', () => {
+test('a founder that does not wait for init is reported', () => {
   const { cluster, run, write, violated } = observed('a', 'ab');
   cluster.crash('b').wipe('a').start('a', {});
   run(3000);

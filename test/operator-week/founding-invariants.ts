@@ -77,17 +77,17 @@ export class FoundingInvariants {
   /** Checks a write that `node` has acknowledged. `before` is `acknowledged` from when the write began. */
   onAcknowledged(node: string, group: string, keys: readonly string[], before: ReadonlyMap<string, readonly string[]>): void {
     const { identity } = this.cluster.node(node).status();
-    const { foundWith, storages } = this.cluster;
+    const { init, storages } = this.cluster;
     const log = `${identity} ${group}`;
     if (keys.length > (this.#keys.get(log)?.length ?? 0)) this.#keys.set(log, keys);
     const isRestored = keys[0] === BACKUP_KEY;
     if (this.#volumeOf(node).foreignIds && !isRestored) this.#report('restored data', `${node} serves ${group} without its backup`);
-    if (foundWith === undefined) return;
+    if (init === undefined) return;
     if (before.get(log)?.some((key, i) => keys[i] !== key))
       this.#report('second cluster', `${node} serves ${group} without earlier writes`);
-    if (foundWith === 'none' && !isRestored && identity !== [...this.#clusterIds][0])
-      this.#report('second cluster', `${node} serves an empty cluster despite 'none'`);
-    for (const other of foundWith === 'none' ? this.cluster.initial.nodes : foundWith)
+    if (!isRestored && identity !== [...this.#clusterIds][0])
+      this.#report('second cluster', `${node} serves an empty cluster without init`);
+    for (const other of this.cluster.initial.nodes)
       if (storages.has(other) && (this.#volumeOf(other).clusterId ?? identity) !== identity)
         this.#report('second cluster', `${node} acknowledges a write while ${other} has data of another cluster`);
   }

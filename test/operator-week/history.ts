@@ -20,8 +20,8 @@ export interface Deployment {
   readonly roles?: Readonly<Record<string, readonly MemberRole[]>>;
   readonly groups: readonly GroupSpec[];
   readonly clients?: readonly string[];
-  /** `list` names all nodes. `none` replaces that list after the first start. */
-  readonly foundWith?: 'list' | 'none';
+  /** False for a development setup, whose nodes found a cluster by themselves. */
+  readonly needsInit?: boolean;
   readonly seeds?: readonly string[];
   readonly autoJoin?: boolean;
   /** Compacts the logs every few commands, so that a node that was down needs a snapshot. */

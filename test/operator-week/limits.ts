@@ -1,5 +1,6 @@
 /** The only exceptions to the checks of the operator's week. Each quotes the manual, and a test looks the quotation up. */
 
+import type { Member } from '../../packages/core/src/replication/log/membership.js';
 import type { DeployedCluster } from './deployed-cluster.js';
 import type { GroupSpec } from './history.js';
 import { type MemberFilter, type MembershipModel, withRole } from './membership-model.js';
@@ -38,8 +39,26 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
       !model.isFormed(spec.name) && !withRole(model.newest(spec), 'acceptor').every((member) => works(member, model.newest(spec))),
   },
   {
+    page: 'change-a-deployment.md',
+    quotation: 'If those have changed since the cluster was founded, all must be up',
+    applies: ({ cluster, model, spec, caller }) =>
+      spec.members === undefined &&
+      !model.isFormed(spec.name) &&
+      model.newest(spec).version === 0 &&
+      cluster.groups.some((log) => {
+        const configuration = model.newest(log);
+        const takesPart = (member: Member): boolean => {
+          const { isUp, lists, shortOf } = cluster.machine(member.node);
+          return (
+            isUp && lists.has(spec.name) && shortOf === undefined && cluster.areConnected(caller, member.node) && model.hasData(log, member)
+          );
+        };
+        return log.members === undefined && configuration.version > 0 && !configuration.members.every(takesPart);
+      }),
+  },
+  {
     page: 'reference/membership.md',
-    quotation: 'With `foundWith`, a node waits to found or join without a time limit',
+    quotation: 'A node waits to found or join without a time limit',
     applies: ({ cluster, model, spec }) =>
       !model.isFormed(spec.name) &&
       cluster.groups.some(({ name }) => model.isFormed(name)) &&
@@ -115,7 +134,7 @@ export const REJECTED_ORIGINAL_LIMIT: Limit<NodeStart> = {
 export const DURABILITY_LIMITS: readonly Limit<NodeStart>[] = [
   {
     page: 'membership.md',
-    quotation: 'empty initial nodes found a cluster, as the first start requires. They would do so again after losing their disks',
+    quotation: 'Such nodes found a cluster by themselves, also after losing their disks',
     applies: ({ cluster, model, spec, node }) => {
       const members = model.configurations(spec).flatMap((configuration) => configuration.members);
       const isEmptied = (founder: string): boolean =>
@@ -123,16 +142,8 @@ export const DURABILITY_LIMITS: readonly Limit<NodeStart>[] = [
         !model.isFounder(spec.name, founder, cluster.storages.get(founder)) &&
         !members.some((member) => member.node === founder && model.hasData(spec, member));
       const founders = initialRolesOf(spec, cluster.initial).flatMap((member) => (hasRole(member, 'acceptor') ? member.node : []));
-      return cluster.foundWith === undefined && model.isFormed(spec.name) && founders.includes(node) && founders.every(isEmptied);
+      return cluster.init === undefined && model.isFormed(spec.name) && founders.includes(node) && founders.every(isEmptied);
     },
-  },
-  {
-    page: 'membership.md',
-    quotation: 'No other value covers the loss of every disk',
-    applies: ({ cluster, model }) =>
-      typeof cluster.foundWith === 'object' &&
-      cluster.groups.some(({ name }) => model.isFormed(name)) &&
-      [...cluster.foundWith, ...cluster.initial.playing('acceptor')].every((node) => !cluster.storages.get(node)?.clusterId),
   },
   {
     page: 'troubleshooting.md',

@@ -117,5 +117,4 @@ export const changeChecked = (week: OperatorWeek, change: Change): void => {
     if (!keepsRunning) week.swapVolume(node);
     cluster.machine(node).isRetired = true;
   }
-  if (typeof cluster.foundWith === 'object') cluster.foundWith = cluster.servers.map(({ id }) => id);
 };

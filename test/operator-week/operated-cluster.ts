@@ -9,9 +9,9 @@ export type GroupName = (typeof GROUPS)[number];
 
 /** A cluster for directed tests, with several groups and automatic joining. All nodes have the same settings, as under the Helm chart. */
 export class OperatedCluster extends DeployedCluster {
-  constructor(initial: readonly string[], foundWith: NodeOptions['foundWith'], seed = 1) {
+  constructor(initial: readonly string[], init: NodeOptions['init'], seed = 1) {
     super({ nodes: initial, groups: GROUPS.map((name) => ({ name })), autoJoin: true }, seed);
-    this.foundWith = foundWith;
+    this.init = init;
   }
 
   put(at: string, key: string, group: GroupName = 'orders'): unknown {

@@ -26,9 +26,9 @@ export const play = async ({ seed, deployment, steps }: History): Promise<Outcom
   let begun = 0;
   try {
     for (const node of cluster.machines.keys()) week.start(node);
-    week.run(3000);
+    if (deployment.needsInit) cluster.node(cluster.initial.playing('acceptor')[0]!).init();
+    week.run(5000);
     checkProgress(week);
-    if (deployment.foundWith === 'none') cluster.foundWith = 'none';
     for (const step of steps) {
       week.note(`STEP ${++begun} ${JSON.stringify(step)}`);
       week.writeEverywhere();

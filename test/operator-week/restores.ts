@@ -83,9 +83,13 @@ const promisedWrites = (week: OperatorWeek, report: RestoreResult, volumes: read
   );
 
 /** Restores a cluster under a new name, as `docs/backup.md` describes. Returns the report, and leaves all nodes stopped. */
-const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): Promise<RestoreResult> => {
+const restoreCluster = async (
+  week: OperatorWeek,
+  copies: readonly DataCopy[],
+  listed = week.cluster.initial.nodes,
+): Promise<RestoreResult> => {
   const { cluster } = week;
-  const nodes = [...new Set([...cluster.initial.nodes, ...cluster.groups.flatMap(({ members = [] }) => members)])];
+  const nodes = [...new Set([...listed, ...cluster.groups.flatMap(({ members = [] }) => members)])];
   const initial = topology(Object.fromEntries(initialRolesOf({ name: '', members: nodes }, cluster.initial).map((m) => [m.node, m.roles])));
   const targets = new Map<string, Volume>();
   for (const spec of cluster.groups)
@@ -96,7 +100,9 @@ const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): 
   const [self, ...others] = targets.keys();
   const otherNodes = Object.fromEntries(others.map((node) => [node, memoryStorage(targets.get(node))]));
   const name = `${cluster.name}2`;
-  const options = { self: self!, name, cluster: initial, otherNodes, confirm: () => true };
+  // The quorums of these groups fit only the initial voters, so the operator adds the others afterwards.
+  const confirmFewerVoters = listed !== cluster.initial.nodes || cluster.groups.some(({ quorums }) => quorums) || cluster.lines.size > 0;
+  const options = { self: self!, name, cluster: initial, otherNodes, confirm: () => true, confirmFewerVoters };
   const restoreWith = (lines: Machine['lines']): Promise<RestoreResult> =>
     restoreNode(options, copies, memoryStorage(targets.get(self!)), ...cluster.program({ lines }).values());
   const report = await restoreWith(cluster.lines).catch((error: unknown) => {
@@ -115,7 +121,6 @@ const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): 
     installLines(week, machine, cluster.groups);
     machine.isRetired = !machine.isClient && !nodes.includes(machine.id);
   }
-  if (typeof cluster.foundWith === 'object') cluster.foundWith = nodes;
   return report;
 };
 
@@ -131,7 +136,13 @@ export const restore = async (week: OperatorWeek, volumes: readonly Copy<Volume>
   const complete = completeGroups(week, volumes).filter((group) => !week.excusedGroups.has(group));
   const ofQuorums = [...week.ledger.acknowledged].filter(([group]) => complete.includes(group));
   try {
-    const report = await restoreCluster(week, [...copies, ...(backup ? [backupCopy('backup', () => backup.data)] : [])]);
+    const all = [...copies, ...(backup ? [backupCopy('backup', () => backup.data)] : [])];
+    const report = await restoreCluster(week, all).catch((error: unknown) => {
+      const members = /has grown .* SYNOD_PEERS=(\S+)/.exec((error as Error).message)?.[1]?.split(',');
+      if (members === undefined) throw error;
+      week.note(`refused: ${(error as Error).message}`);
+      return restoreCluster(week, all, [...new Set([...week.cluster.initial.nodes, ...members.map((entry) => entry.split('=')[0]!)])]);
+    });
     week.onRestored(new Map([...promisedWrites(week, report, volumes, backup?.acknowledged), ...ofQuorums]));
     return true;
   } catch (error) {

@@ -88,7 +88,6 @@ const STEPS: { readonly [Name in keyof StepArguments]: Perform<StepArguments[Nam
   provision: (week, { node }) => {
     const { cluster } = week;
     cluster.machine(node).isRetired = false;
-    if (typeof cluster.foundWith === 'object') cluster.foundWith = cluster.servers.map(({ id }) => id);
     week.start(node);
   },
   change: changeChecked,

@@ -149,6 +149,21 @@ export const TASKS = {
   },
   // A restore may have to add the group's members to `cluster`, which custom quorums of other groups would not fit.
   newGroup: ({ deployment }) => (deployment.groups.some(({ quorums }) => quorums) ? [] : [{ do: 'deploy', group: { name: 'jobs' } }]),
+  newGroupAfterChange: (plan) => {
+    if (plan.deployment.groups.some(({ quorums }) => quorums)) return [];
+    const change = plan.nodes.length < 7 ? [...addNode(plan), ...(plan.random.chance(500) ? removeNode(plan) : [])] : removeNode(plan);
+    return [...change, { do: 'deploy', group: { name: 'jobs' } }, plan.pause()];
+  },
+  allVolumesEmpty: (plan) => {
+    const nodes = [...plan.nodes];
+    const steps: Step[] = [{ do: 'unmount', nodes }, ...plan.start(nodes), { do: 'wait', ms: 8000 }];
+    return [...steps, ...plan.maybe(700, { do: 'remount', nodes }, ...plan.start(nodes))];
+  },
+  restoreAfterGrowth: (plan) => {
+    const growth = plan.nodes.length < 7 ? addNode(plan) : [];
+    plan.nodes = [...plan.deployment.nodes];
+    return [...growth, { do: 'backup' }, { do: 'restore', copies: [], withBackup: true }];
+  },
   backup: () => [{ do: 'backup' }],
   restore: (plan) => {
     const { random } = plan;

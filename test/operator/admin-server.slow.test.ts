@@ -6,10 +6,13 @@ import type { Recovered, StorageIdentity } from '@synod/core/storage';
 import { operator } from '@synod/operator';
 import { concat, concatMap, firstValueFrom, from, type Observable, ReplaySubject, Subject } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
+import { fetchAsOperator } from '../support/operator-request.js';
 import { counter, threeNodes } from './nodes.js';
 
 const post = (url: string, body: unknown, headers: Record<string, string> = {}) =>
   fetch(url, { method: 'POST', body: JSON.stringify(body), headers });
+
+const act = (url: string, body: unknown) => fetchAsOperator(url, { method: 'POST', body: JSON.stringify(body) });
 
 /** Posts with headers that `fetch` does not allow, and resolves with the status. */
 const statusWith = (url: string, headers: Record<string, string>): Promise<number | undefined> =>
@@ -134,28 +137,28 @@ test('leadership is transferred on demand, and a failed transfer reports why', a
   const { url, leader } = await threeNodes();
   const before = leader();
   const to = ['a', 'b', 'c'].find((id) => id !== before) as string;
-  const moved = await post(`${url(before)}/transfer`, { to });
+  const moved = await act(`${url(before)}/transfer`, { to });
   expect([moved.status, await moved.json()]).toEqual([200, { leaders: { counters: to } }]);
-  const refused = await post(`${url(to)}/transfer`, { to: 'x' });
+  const refused = await act(`${url(to)}/transfer`, { to: 'x' });
   expect(refused.status).toBe(409);
   expect(await refused.json()).toMatchObject({ error: { code: 'NO_SUCCESSOR' } });
 });
 
 test('a membership change reports its progress and its outcome', async () => {
   const { url } = await threeNodes();
-  const lines = (await (await post(`${url('a')}/members`, { remove: ['c'] })).text()).trim().split('\n');
+  const lines = (await (await act(`${url('a')}/members`, { remove: ['c'] })).text()).trim().split('\n');
   expect(JSON.parse(lines.at(-1) as string)).toMatchObject({ done: true, members: [{ node: 'a' }, { node: 'b' }] });
-  const refused = (await (await post(`${url('a')}/members`, { remove: ['a', 'b'] })).text()).trim().split('\n');
+  const refused = (await (await act(`${url('a')}/members`, { remove: ['a', 'b'] })).text()).trim().split('\n');
   expect(JSON.parse(refused.at(-1) as string)).toMatchObject({ error: { code: expect.any(String), message: expect.any(String) } });
 });
 
 test('an invalid request is refused with an explanation', async () => {
   const { url } = await threeNodes();
   const answers = await Promise.all([
-    post(`${url('a')}/transfer`, { too: 'b' }),
-    post(`${url('a')}/transfer`, { to: 5 }),
-    post(`${url('a')}/members`, ['b']),
-    fetch(`${url('a')}/transfer`, { method: 'POST', body: '{' }),
+    act(`${url('a')}/transfer`, { too: 'b' }),
+    act(`${url('a')}/transfer`, { to: 5 }),
+    act(`${url('a')}/members`, ['b']),
+    fetchAsOperator(`${url('a')}/transfer`, { method: 'POST', body: '{' }),
     fetch(`${url('a')}/transfer`),
     fetch(`${url('a')}/nothing`),
   ]);
@@ -166,19 +169,19 @@ test('an invalid request is refused with an explanation', async () => {
   expect(await answers[5]?.text()).toMatch(/^there is no \/nothing; there are \/livez, /);
 });
 
-test('without a token only programs on this machine may act, and no web page', async () => {
-  const { url } = await threeNodes();
+test('with the opt-out only programs on this machine may act, and no web page', async () => {
+  const { url } = await threeNodes({ insecure: true });
   const at = `${url('a')}/transfer`;
   expect(await statusWith(at, {})).toBe(200);
   expect(await statusWith(at, { host: 'localhost:7300' })).toBe(200);
-  expect(await statusWith(at, { host: 'evil.example:7300' })).toBe(403);
-  expect(await statusWith(at, { origin: 'http://localhost:3000' })).toBe(403);
-  expect(await statusWith(at, { 'sec-fetch-site': 'same-origin' })).toBe(403);
+  expect(await statusWith(at, { host: 'evil.example:7300' })).toBe(401);
+  expect(await statusWith(at, { origin: 'http://localhost:3000' })).toBe(401);
+  expect(await statusWith(at, { 'sec-fetch-site': 'same-origin' })).toBe(401);
 });
 
 const TOKEN = 'the-right-one';
 const PUBLIC_PATHS = ['/livez', '/readyz', '/startupz', '/metrics', '/status', '/nodes', '/hour', '/events', '/', '/live'];
-const TOKEN_ONLY_ROUTES = {
+const DATA_ROUTES = {
   '/sqlite': 'GET',
   '/sqlite/execute': 'POST',
   '/sqlite/import': 'POST',
@@ -195,6 +198,7 @@ const TOKEN_ONLY_ROUTES = {
 const ACTION_ROUTES = {
   '/backup': 'GET',
   '/traces': 'GET',
+  '/init': 'POST',
   '/transfer': 'POST',
   '/upgrade': 'POST',
   '/clocks': 'POST',
@@ -218,7 +222,7 @@ const allWith = (routes: object, status: unknown) => Object.fromEntries(Object.k
 
 test('with a token, every route requires it except the public ones', async () => {
   const url = (await threeNodes({ token: TOKEN })).url('a');
-  const routes = { ...ACTION_ROUTES, ...TOKEN_ONLY_ROUTES };
+  const routes = { ...ACTION_ROUTES, ...DATA_ROUTES };
   const listed = (await (await fetch(`${url}/nothing`)).text()).trim().split('there are ')[1]?.split(', ');
   expect(listed).toEqual([...PUBLIC_PATHS, ...Object.keys(routes)]);
 
@@ -239,8 +243,8 @@ test('a request without the token has no effect, whatever its method and query',
   expect(node('a').members.list()).toHaveLength(3);
 });
 
-test('without a token, SQL is refused even from this machine, and every action from a web page', async () => {
+test('a node without credentials refuses every protected route, even from this machine', async () => {
   const url = (await threeNodes()).url('a');
-  expect(await statusesOf(url, TOKEN_ONLY_ROUTES)).toEqual(allWith(TOKEN_ONLY_ROUTES, 403));
-  expect(await statusesOf(url, ACTION_ROUTES, { origin: 'http://localhost:3000' })).toEqual(allWith(ACTION_ROUTES, 403));
+  const routes = { ...ACTION_ROUTES, ...DATA_ROUTES };
+  expect(await statusesOf(url, routes)).toEqual(allWith(routes, 401));
 });

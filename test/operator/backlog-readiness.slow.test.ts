@@ -1,13 +1,13 @@
-import { colocated, topology } from '@synod/core';
+import { colocated, multiPaxos, topology } from '@synod/core';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { costlyCounter, LoadedCluster } from '../support/loaded-cluster.js';
 
-/** Starts three nodes. Commands take time only on the nodes in `slow`. */
+/** Starts three nodes. Every replica runs the commands, as in format 11, but they take time only on those in `slow`. */
 const start = async (members = colocated(['a', 'b', 'c'])) => {
   const slow = new Set<string>();
   const cluster = new LoadedCluster({
-    part: (spend, id) => costlyCounter((ms) => slow.has(id) && spend(ms)),
+    part: (spend, id) => costlyCounter((ms) => slow.has(id) && spend(ms), multiPaxos({ format: 11 })),
     clients: 30,
     topology: members,
   });

@@ -1,8 +1,10 @@
 import { writeSync } from 'node:fs';
-import { replicated } from '@synod/core';
+import { multiPaxos, replicated } from '@synod/core';
 
 export const counter = replicated({
   name: 'counter',
+  // Only in this format does a command reach the log before it has run.
+  protocol: multiPaxos({ format: 11 }),
   initial: { total: 0 },
   commands: {
     add: (value, amount) => {

@@ -1,11 +1,12 @@
 import dns from 'node:dns';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
-import { logger } from '@synod/core';
+import { logger, MemoryStorage } from '@synod/core';
+import { DATA_DIRECTORY } from '@synod/core/internal';
 import { portAccessOf } from '@synod/core/internal/text';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Credentials } from '../../packages/operator/src/credentials.js';
@@ -85,6 +86,25 @@ test('a node accepts both secrets of a rotation, and both sides report another o
   }
   expect(warnings.filter((line) => line.includes('another secret'))).toHaveLength(1);
   expect(warnings.join()).not.toContain(SECRET);
+});
+
+test('a node that was left out of a rotation refuses the old secret and its read-only token', async () => {
+  const options = { secret: SECRET, alternateSecret: OTHER as string | undefined };
+  const folder = await directory();
+  const storages = new Map(['a', 'b', 'c'].map((id) => [id, Object.assign(new MemoryStorage(), { [DATA_DIRECTORY]: join(folder, id) })]));
+  for (const id of storages.keys()) mkdirSync(join(folder, id));
+  const { at, url, node, start } = await threeNodes(options, { storage: (id) => storages.get(id)! });
+  const authorization = `Bearer ${(await runWith({ SYNOD_SECRET: OTHER }, 'token')).out.trim()}`;
+  const read = () => statusWith(`${url('c')}/status`, { host: 'other-site.example', authorization });
+  expect(await read()).toBe(200);
+  options.alternateSecret = undefined;
+  for (const id of ['a', 'b'])
+    await node(id)
+      .stop()
+      .then(() => start(id));
+  await expect.poll(read).toBe(401);
+  expect((await runWith({ SYNOD_SECRET: OTHER }, 'status', '--at', at('c'))).errors).toContain('rejected the secret');
+  expect(await runWith({ SYNOD_SECRET: SECRET }, 'members', '--at', at('c'))).toMatchObject({ exit: 0 });
 });
 
 test('a command with a secret falls back to plain HTTP only on loopback or with SYNOD_INSECURE', async () => {

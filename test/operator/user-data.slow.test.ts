@@ -1,4 +1,5 @@
 // Passes a marker through each API, on each path on which a call fails, and searches all of the nodes' outputs for it.
+
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { gunzipSync } from 'node:zlib';
@@ -13,6 +14,7 @@ import { fileStorage } from '@synod/storage-file';
 import { expect, test } from 'vitest';
 import { call } from '../redis-store/support/store.js';
 import { directory } from '../support/machine.js';
+import { fetchAsOperator } from '../support/operator-request.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { called } from './command.js';
@@ -56,7 +58,7 @@ const start = async (partsOf: (self: string) => readonly Part[]) => {
       if (nodes.node(id).status().state !== 'running') continue;
       for (const route of ['status', 'metrics', 'readyz', 'hour']) open.push(await (await fetch(`${url}/${route}`)).text());
       open.push(text(await called('why', '--at', new URL(url).host)));
-      traces.push(gunzipSync(await (await fetch(`${url}/traces`)).arrayBuffer()).toString());
+      traces.push(gunzipSync(await (await fetchAsOperator(`${url}/traces`)).arrayBuffer()).toString());
     }
     const linesWith = (marker: string, outputs: readonly string[]) =>
       outputs.flatMap((output) => output.match(new RegExp(`.{0,200}${marker}`, 'g')) ?? []);
@@ -131,7 +133,7 @@ test('a diverged replica, a failed migration and a failed node show no data', as
       return { ...machine(), apply: () => (isDue = true), deadline: () => (isDue ? 1 : undefined), advance };
     };
     return {
-      notes: group('notes', multiPaxos(), notes),
+      notes: group('notes', multiPaxos({ format: 11 }), notes),
       old: self === 'a' ? first : first.next({ migrate: throwing(Error) }),
       custom: group('custom', multiPaxos(), stateMachine(machine)),
       timed: group('timed', multiPaxos(), stateMachine(timed)),

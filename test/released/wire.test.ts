@@ -52,7 +52,12 @@ test.each(records)('a new message kind has a `since` above all in %s, so that th
 
 const CONFIRMATION_TEST = {
   file: 'core/consensus/multi-paxos/learner/confirmation/write-confirmer.slow.test.ts',
-  title: 'the messages of confirmation are sent only in format 11, which every member supports',
+  title: 'a value sends the messages of confirmation only in format 11',
+};
+
+const DRAFTS_TEST = {
+  file: 'core/consensus/multi-paxos/drafts/drafts.slow.test.ts',
+  title: 'the messages of drafts are sent only in format 12, which every member supports',
 };
 
 /**
@@ -62,6 +67,10 @@ const CONFIRMATION_TEST = {
 const ADVERTISED_KINDS: Readonly<Record<string, { readonly file: string; readonly title: string }>> = {
   'multiPaxos acceptor synod:witnessRequest': CONFIRMATION_TEST,
   'multiPaxos learner synod:confirmationReport': CONFIRMATION_TEST,
+  'multiPaxos leader synod:draftResponse': DRAFTS_TEST,
+  'multiPaxos leader synod:slowDraftReport': DRAFTS_TEST,
+  'multiPaxos learner synod:draftRequest': DRAFTS_TEST,
+  'multiPaxos learner synod:crashedCommandsReport': DRAFTS_TEST,
   'multiPaxos proposer synod:writeRefusal': CONFIRMATION_TEST,
   'multiPaxos proposer synod:watchResponse': {
     file: 'core/replicated/watch.slow.test.ts',

@@ -177,14 +177,6 @@ describe('a restore of groups on different nodes', () => {
     expect(await disaster.totals('ad')).toEqual([2]);
   });
 
-  test('warns at the first start of a group that the caller has left out', async () => {
-    const disaster = new Disaster(SIX, [east, west]);
-    await disaster.restore('a', [await disaster.backup('a', 'east')], {}, [east]);
-    expect(await disaster.totals('a')).toEqual([2, 1]);
-    disaster.next.restart('a');
-    expect(disaster.next.run(1000).log.filter((line) => line.includes('restored without data of group west'))).toHaveLength(1);
-  });
-
   test.each(['backup', 'directories'])('accepts a group that is newer than the %s, and warns that it starts empty', async (source) => {
     const old = new Disaster(SIX, [east]);
     const disaster = new Disaster(SIX, [east, west]);

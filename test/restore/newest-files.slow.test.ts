@@ -47,7 +47,7 @@ class Tally extends DurableActor {
 
 const actorsOnDisk: CountIn = () => {
   const part = durableActors({ actors: { Tally }, onDisk: true });
-  const add = (by: number) => (node: RunningNode) => node.of(part).Tally('one').add(by);
+  const add = (by: number) => (node: RunningNode) => node.of(part).Tally('one', LONG_DEADLINE).add(by);
   return { part, increment: add(1), read: add(0) };
 };
 

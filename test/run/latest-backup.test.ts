@@ -49,12 +49,10 @@ test('the backup with the most of the log is chosen, whatever the names, file ti
   expect(await folder.chosen()).toBe('x');
 });
 
-test('a file must be named only if the newest backup has a namesake from another cluster', async () => {
+test.each(['shop', 'staging'])('a file must be named if another cluster, named %s, has a backup in the folder', async (name) => {
   const folder = await new BackupFolder().addCluster('shop', { first: 1, full: 2 });
-  await folder.addCluster('shop', { empty: 3 });
-  await expect(folder.chosen()).rejects.toThrow(/2 different clusters named "shop".*empty\.backup.*full\.backup/);
-  await folder.addCluster('shop-2', { after: 4 });
-  expect(await folder.chosen()).toBe('after');
+  await folder.addCluster(name, { other: 3 });
+  await expect(folder.chosen()).rejects.toThrow(/2 different clusters.*other\.backup.*full\.backup \(cluster "shop"/);
 });
 
 test('a damaged file is ignored, unless it is the newest backup', async () => {

@@ -55,34 +55,15 @@ test('the spelling check covers every variable of the manual', () => {
   expect(NODE_VARIABLES).toEqual(expect.arrayContaining([...new Set(manual.match(/SYNOD_(?!TLS\b)[A-Z_]+/g))]));
 });
 
-test.each(['SYNOD_PEERS', 'SYNOD_ROLES', 'SYNOD_SEEDS', 'SYNOD_FOUND_WITH', 'SYNOD_CLUSTER'])('a long value of %s is shortened', (name) => {
+test.each(['SYNOD_PEERS', 'SYNOD_ROLES', 'SYNOD_SEEDS', 'SYNOD_CLUSTER'])('a long value of %s is shortened', (name) => {
   for (const value of ['x'.repeat(120_000), `${'x'.repeat(120_000)}=b:1`, '? '.repeat(60_000)]) {
     const read = () => deploymentIn({ ...CLUSTER, SYNOD_ADDRESS: 'shop-b:7101', [name]: value });
     expect(read).toThrow(new RegExp(`^${name}: found .{300,600}$`));
   }
 });
 
-test.each(['no', 'OFF', '0', 'replicas'])('SYNOD_FOUND_WITH=%s is refused, unless a node may have that name', (name) => {
-  const foundWith = (variables = {}) => deploymentIn({ ...CLUSTER, SYNOD_FOUND_WITH: name, ...variables }).contacts.foundWith;
-  expect(foundWith).toThrow(`SYNOD_FOUND_WITH: found "${name}"; expected either none`);
-  expect(foundWith({ SYNOD_PEERS: `b,${name}` })).toEqual([name]);
-  expect(foundWith({ SYNOD_SEEDS: `${name}=shop-d:7101` })).toEqual([name]);
-  expect(foundWith({ SYNOD_NODE: name, SYNOD_ADDRESS: 'shop-d:7101' })).toEqual([name]);
-  expect(foundWith({ SYNOD_PEERS: 'a,b', SYNOD_FOUND_WITH: `a,b,${name}` })).toEqual(['a', 'b', name]);
-});
-
 test('a joining node without SYNOD_PEERS is asked for the founding nodes, not for a longer list', () => {
   expect(() => deploymentIn({ SYNOD_NODE: 'b', SYNOD_ADDRESS: '127.0.0.1:7112' })).toThrow('the list of nodes that founded its cluster');
-});
-
-test('a node with data starts with SYNOD_FOUND_WITH=off, which it does not use', () => {
-  const SYNOD_DATA = mkdtempSync(join(tmpdir(), 'synod-found-with-'));
-  onTestFinished(() => removeTree(SYNOD_DATA));
-  const read = () => deploymentIn({ ...CLUSTER, SYNOD_DATA, SYNOD_FOUND_WITH: 'off' });
-  mkdirSync(join(SYNOD_DATA, 'b'));
-  expect(read).toThrow('SYNOD_FOUND_WITH: found "off"');
-  writeFileSync(join(SYNOD_DATA, 'b/IDENTITY'), '');
-  expect(read().contacts.foundWith).toEqual(['off']);
 });
 
 test('a security setting that would have no effect is refused', () => {
@@ -98,7 +79,7 @@ test.each([
 ])('node %s restores nothing from a missing path', async (self, problem) => {
   const restore = vi.fn();
   const node = { self, cluster: 'shop', directory: '/nowhere/data', initialNodes: ['a', 'b'] };
-  await expect(restoreIfRequested('/nowhere', node, restore)).rejects.toThrow(problem);
+  await expect(restoreIfRequested('/nowhere', node, restore, CLUSTER)).rejects.toThrow(problem);
   expect(restore).not.toHaveBeenCalled();
 });
 

@@ -3,6 +3,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync } from 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { fetchAsOperator } from '../support/operator-request.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { isDeep } from '../support/tier.js';
 
@@ -37,7 +38,7 @@ test('a program whose machines were all replaced gains a group, loses two disks,
   expect(await visit('a')).toEqual({ actor: 1, actorOnDisk: 1, rows: 1 });
   const changeMembers = async (through: number, change: object) => {
     const operator = /answers operators at (\S+)/.exec(first[through]!.output)![1]!;
-    const response = await fetch(`${operator}/members`, { method: 'POST', body: JSON.stringify(change) });
+    const response = await fetchAsOperator(`${operator}/members`, { method: 'POST', body: JSON.stringify(change) });
     expect(await response.text()).toContain('"done":true,"members"');
   };
   await changeMembers(2, { add: ['d'], remove: ['a'] });

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { coordination } from '@synod/coordination';
 import { connect } from '@synod/run';
 import { expect, test } from 'vitest';
+import { fetchAsOperator } from '../support/operator-request.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 
 const PROGRAM = fileURLToPath(new URL('roles-program.mjs', import.meta.url));
@@ -40,7 +41,10 @@ test('a cluster with a witness and a read replica is founded, joined, stopped an
   const client = await connect([locks], { env: { SYNOD_PEERS: `w=${at('w')}` } });
   const held = client.of(locks).lock('visit', async () => 'held');
   expect(await held.finally(() => client.stop())).toBe('held');
-  const added = await fetch(`${a.operator}/members`, { method: 'POST', body: JSON.stringify({ add: ['d'], roles: { d: ['acceptor'] } }) });
+  const added = await fetchAsOperator(`${a.operator}/members`, {
+    method: 'POST',
+    body: JSON.stringify({ add: ['d'], roles: { d: ['acceptor'] } }),
+  });
   expect(added.status, await added.text()).toBe(200);
   await untilReady(joiner);
   await joiner.program.kill('SIGTERM');
@@ -49,7 +53,7 @@ test('a cluster with a witness and a read replica is founded, joined, stopped an
   expect([w, d, r, a].map(({ program }) => program.output.includes('serve was called'))).toEqual([false, false, true, true]);
 
   const backup = join(cluster.directory, 'roles.backup');
-  writeFileSync(backup, Buffer.from(await (await fetch(`${r.operator}/backup`)).arrayBuffer()));
+  writeFileSync(backup, Buffer.from(await (await fetchAsOperator(`${r.operator}/backup`)).arrayBuffer()));
   for (const { program } of [r, w, a, d]) expect(await program.kill('SIGTERM')).toBe(0);
   const restored = { SYNOD_CLUSTER: 'restored', SYNOD_DATA: 'restored' };
   expect(await spawn('a', { ...restored, SYNOD_RESTORE: backup }).ending()).toEqual([0, expect.stringContaining('has the data')]);

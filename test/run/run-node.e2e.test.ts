@@ -9,6 +9,7 @@ import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
 import { launcherIn } from '../support/launcher.js';
 import { runningNatsServer } from '../support/nats-server.js';
+import { fetchAsOperator } from '../support/operator-request.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { bundleOf, programCalled } from '../support/program.js';
 
@@ -40,7 +41,8 @@ const statusOf = async (url: string, token?: string): Promise<number> => {
   return response.status;
 };
 
-const backupOf = async (operator: string): Promise<Buffer> => Buffer.from(await (await fetch(`${operator}/backup`)).arrayBuffer());
+const backupOf = async (operator: string): Promise<Buffer> =>
+  Buffer.from(await (await fetchAsOperator(`${operator}/backup`)).arrayBuffer());
 
 test('without variables, a program keeps its data in .synod, and can still call its actors while it closes', async () => {
   const { cluster, start } = await open();
@@ -154,7 +156,7 @@ test.each(['http', 'zmq', 'nats'])('nodes of the program %s form a cluster, whic
   await expect.poll(() => statusOf(`${a.operator}/readyz`)).toBe(200);
   expect(await a.add('tea')).toEqual(['tea']);
   const c = await startNode('c');
-  const added = await fetch(`${a.operator}/members`, { method: 'POST', body: JSON.stringify({ add: ['c'] }) });
+  const added = await fetchAsOperator(`${a.operator}/members`, { method: 'POST', body: JSON.stringify({ add: ['c'] }) });
   expect(added.status, await added.text()).toBe(200);
   await expect.poll(() => statusOf(`${c.operator}/readyz`)).toBe(200);
   expect(await c.add('milk')).toEqual(['tea', 'milk']);
@@ -187,24 +189,34 @@ test.each(['zmq', 'nats'])('an initial read replica of the program %s is replace
   expect(await replica.add('milk')).toEqual(['tea', 'milk']);
 });
 
-test.each(['http', 'nats'])('with SYNOD_FOUND_WITH, the program %s passes its probes while it waits for a node', async (variant) => {
-  const { cluster, spawn, start } = await open();
-  const at = (id: string) => `127.0.0.1:${cluster.peerPort(id)}`;
-  const shared = {
-    SYNOD_PEERS: `a=${at('a')}`,
-    SYNOD_SEEDS: `${at('b')},c=${at('c')}`,
-    SYNOD_FOUND_WITH: `a,b=${at('b')}`,
+test.each(['http', 'nats'])('the program %s passes its probes while it waits for "synod init", which works once', async (variant) => {
+  const { cluster, spawn } = await open();
+  const variables = {
+    SYNOD_NODE: 'a',
+    SYNOD_PEERS: `a=127.0.0.1:${cluster.peerPort('a')}`,
+    SYNOD_DATA: '.synod',
     ...(variant === 'nats' && { NATS_URL: (await runningNatsServer()).url }),
   };
-  const founder = spawn(variant, { ...shared, SYNOD_NODE: 'a' });
-  await founder.prints('b has not answered');
+  const founder = Object.assign(spawn(variant, variables), { foundsCluster: false });
+  await founder.prints('run "synod init" once');
   const operator = /answers operators at (\S+)/.exec(founder.output)![1]!;
   expect(await Promise.all(['startupz', 'livez', 'readyz'].map((probe) => statusOf(`${operator}/${probe}`)))).toEqual([200, 200, 503]);
-  const cli = bundleOf('synod');
-  const why = cluster.spawn([process.execPath, cli, 'why', '--at', new URL(operator).host], {}, cluster.directory);
-  expect(await why.ending()).toEqual([1, expect.stringContaining('1. Node a has no cluster yet: b has not answered')]);
-  const joiner = await start(variant, { ...shared, SYNOD_NODE: 'b', SYNOD_ADDRESS: at('b') }, 'b');
-  expect(await joiner.add('tea')).toEqual(['tea']);
+  const synod = (command: string) =>
+    cluster.spawn([process.execPath, bundleOf('synod'), command, '--at', new URL(operator).host], variables, cluster.directory).ending();
+  expect(await synod('why')).toEqual([1, expect.stringMatching(/1\. Node a has no cluster yet.*"synod\s+init"/s)]);
+  expect(await synod('init')).toEqual([0, expect.stringContaining('cluster synod is founded')]);
+  await founder.prints('has started');
+  expect(await synod('init')).toEqual([0, 'cluster synod exists already, so nothing has changed\n']);
+});
+
+test('without variables, a node creates no cluster after a failed restore, not even at its second start', async () => {
+  const { spawn } = await open();
+  expect((await spawn('http', { SYNOD_RESTORE: 'missing.backup' }).ending())[0]).toBe(2);
+  for (const _ of [1, 2]) {
+    const node = Object.assign(spawn('http'), { foundsCluster: false });
+    await node.prints(/a restore into \S+ has failed.*run "synod init" once/s);
+    await node.kill();
+  }
 });
 
 test('with SYNOD_AUTO_JOIN, nodes add themselves, and a lone founder without data finds them by its seeds and replaces itself', async () => {

@@ -31,7 +31,7 @@ const startMember = async (env: Variables, log = silentLogger) => {
   const listen = env.SYNOD_PEERS!.replace('a=', 'tcp://');
   const transport = transportFromVariables(env, { self: 'a', listen, peers: { a: listen } }, {});
   const node = await startNode(
-    { self: 'a', name: 'synod', cluster: colocated(['a']) },
+    { self: 'a', name: 'synod', cluster: colocated(['a']), init: true },
     environmentPart(env),
     transport,
     memoryStorage(),
@@ -61,16 +61,13 @@ test.each<[variables: Variables, problem: RegExp]>([
   [{ SYNOD_TRANSPORT: 'zmq', SYNOD_ZMQ_PORT_OFFSETS: '100' }, /expected two different numbers/],
   [{ SYNOD_TRANSPORT: 'zmq', SYNOD_ZMQ_PORT_OFFSETS: '1,60000' }, /would use port 67101/],
   [{ SYNOD_MAX_FRAME_BYTES: '1mb' }, /^SYNOD_MAX_FRAME_BYTES: found "1mb"/],
-  [{ ...NATS, ...SECRET, SYNOD_TRANSPORT_FROM: 'tcp' }, /would open the cluster.*SYNOD_NATS_USER/],
-  [{ ...NATS, SYNOD_NATS_TOKEN: 'x', SYNOD_TRANSPORT: 'zmq', SYNOD_TRANSPORT_FROM: 'nats' }, /would open the cluster.*SYNOD_SECRET/],
-  [{ ...NATS, ...SECRET, SYNOD_INSECURE: '1', SYNOD_NATS_TOKEN: 'x', SYNOD_TRANSPORT: 'tcp', SYNOD_TRANSPORT_FROM: 'nats' }, /would open/],
+  [{ ...NATS, SYNOD_NATS_TOKEN: '$(cat token)' }, /^SYNOD_NATS_TOKEN: the value is shell syntax/],
 ])('%j is refused', (env, problem) => {
   expect(() => transportFromVariables(env, PLACE, {})).toThrow(problem);
 });
 
-test('certificates close TCP for a swap, and are refused without it', () => {
+test('certificates are refused without TCP', () => {
   const given = { tcp: { tls: { key: '', cert: '', ca: '' } } };
-  expect(() => transportFromVariables({ SYNOD_TRANSPORT: 'zmq', SYNOD_TRANSPORT_FROM: 'tcp' }, PLACE, given)).toThrow('would open');
   expect(() => transportFromVariables({ SYNOD_TRANSPORT: 'zmq' }, PLACE, given)).toThrow('only "tcp" uses these certificates');
 });
 
@@ -97,7 +94,8 @@ test('a swap from a secret is refused while the NATS server ignores logins', asy
   const server = await runningNatsServer();
   const login = { SYNOD_NATS_URL: server.url, SYNOD_NATS_USER: 'shop', SYNOD_NATS_PASSWORD: 'hidden' };
   const env = { ...(await placement()), ...SECRET, ...login, SYNOD_TRANSPORT: 'nats', SYNOD_TRANSPORT_FROM: 'tcp' };
-  await expect(startMember(env)).rejects.toThrow('admits clients without a login');
+  for (const each of [env, { ...env, SYNOD_NATS_USER: '', SYNOD_NATS_PASSWORD: '' }])
+    await expect(startMember(each)).rejects.toThrow('admits clients without a login');
   await server.kill();
   await server.start('authorization { user: shop, password: hidden }');
   await expect(startMember({ ...env, SYNOD_NATS_PASSWORD: 'wrong' })).rejects.toThrow('The login comes from SYNOD_NATS_USER');
@@ -110,7 +108,7 @@ test('a swap from a secret is refused while the NATS server ignores logins', asy
 test('outside a swap too, a secret or a login refuses a list with one open NATS server', async () => {
   const [closed, open] = [await runningNatsServer('authorization { token: hidden }'), await runningNatsServer()];
   const env = { ...NATS, SYNOD_PEERS: 'a=127.0.0.1:1', SYNOD_NATS_URL: `${closed.url},${open.url}` };
-  const refusal = `127.0.0.1:${open.port} admits clients without a login`;
+  const refusal = `127.0.0.1:${open.port}. It admits clients without a login`;
   await expect(startMember({ ...env, SYNOD_NATS_TOKEN: 'hidden' })).rejects.toThrow(refusal);
   await expect(startMember({ ...env, ...SECRET, SYNOD_NATS_URL: open.url })).rejects.toThrow(refusal);
   await startMember({ ...env, SYNOD_NATS_TOKEN: 'hidden', SYNOD_INSECURE: 'peer' });
@@ -126,6 +124,21 @@ test('a member does not reconnect to a NATS server that has lost its authorizati
   await server.start('');
   await expect.poll(() => lines.join(), { timeout: 60_000 }).toContain('admits clients without a login');
   expect(lines.join()).not.toContain('hidden');
+});
+
+test('a member reconnects to NATS with the login that its file has by then', async () => {
+  const server = await runningNatsServer('authorization { token: first }');
+  const file = join(await directory(), 'token');
+  writeFileSync(file, 'first');
+  const env = { ...NATS, SYNOD_PEERS: 'a=127.0.0.1:1', SYNOD_NATS_URL: server.url, SYNOD_NATS_TOKEN_FILE: file };
+  const lines: string[] = [];
+  const log = (line: string): void => void lines.push(line);
+  await startMember(env, { ...silentLogger, warn: log, error: log });
+  await server.kill();
+  await server.start('authorization { token: second }');
+  await expect.poll(() => lines.join()).toContain('Renew the login');
+  writeFileSync(file, 'second');
+  await expectServed(env);
 });
 
 test('a login requires TLS beyond loopback, unless plain text is chosen', async () => {
@@ -191,7 +204,11 @@ test('the store starts on NATS with only names, and swaps to ZeroMQ', { timeout:
   const { SYNOD_PEERS: a, ...offsets } = await placement();
   const start = async (id: string, variables: Variables): Promise<() => Promise<unknown>> => {
     const own = { SYNOD_NODE: id, SYNOD_DATA: cluster.directory, SYNOD_REDIS: `127.0.0.1:${cluster.clientPort(id)}` };
-    const node = cluster.programWith({ ...SECRET, ...own, SYNOD_NATS_URL: url, SYNOD_NATS_TOKEN: 'hidden', ...variables }, 'main.js');
+    const node = cluster.programWith(
+      { ...SECRET, ...own, SYNOD_NATS_URL: url, SYNOD_NATS_TOKEN: 'hidden', ...variables },
+      'main.js',
+      '--init',
+    );
     await node.prints('Redis on');
     return () => node.kill('SIGTERM');
   };

@@ -28,8 +28,12 @@ test('a repair does not count a copy from a replica whose checksum matches altho
   await cluster.sleep(100);
 
   // Node b joins the round with its own database, and is the only donor whose offers reach c.
-  isLost = (to, { message, from }) =>
-    to === 'b' ? message.kind === Kind.copyRequest : from?.node === 'a' && message.kind === Kind.snapshotOffer;
+  const copyKinds: readonly string[] = [Kind.snapshotOffer, Kind.snapshotFragment, Kind.snapshotWindow];
+  let hasBegun = false;
+  isLost = (to, { message, from }) => {
+    hasBegun ||= message.kind === Kind.copyRequest;
+    return to === 'b' ? message.kind === Kind.copyRequest : copyKinds.includes(message.kind) && (from?.node === 'a' || !hasBegun);
+  };
   const repair = cluster.node('a').repairOthers({ group: 'sqlite' });
   await cluster.sleep(2000);
   isLost = () => false;

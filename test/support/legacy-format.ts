@@ -26,11 +26,15 @@ export const settingsFor = (format: number): { readonly format?: number } => {
 };
 
 /** Keeps the values of EPaxos and Speculative Paxos in format 7, as a member of an earlier release does, while `isHeld` returns true. */
-export const keepValueFormat7 = (isHeld = (): boolean => true): void => {
-  const { get } = Object.getOwnPropertyDescriptor(UpgradingAdmission.prototype, 'mayUpgrade') as PropertyDescriptor;
+export const keepValueFormat7 = (isHeld = (): boolean => true): void => keepValueFormat(7, isHeld);
+
+/** Like `keepValueFormat7`, for any format. */
+export const keepValueFormat = (format: number, isHeld = (): boolean => true): void => {
+  const { get } = Object.getOwnPropertyDescriptor(UpgradingAdmission.prototype, 'commonFormat') as PropertyDescriptor;
   spies.push(
-    vi.spyOn(UpgradingAdmission.prototype, 'mayUpgrade', 'get').mockImplementation(function (this: UpgradingAdmission) {
-      return !isHeld() && get?.call(this);
+    vi.spyOn(UpgradingAdmission.prototype, 'commonFormat', 'get').mockImplementation(function (this: UpgradingAdmission) {
+      const held = format === 7 ? 0 : format;
+      return Math.min(get?.call(this), isHeld() ? held : Number.POSITIVE_INFINITY);
     }),
   );
   onTestFinished(endLegacyFormat);

@@ -32,6 +32,11 @@ export const programCalled = (name: string, ...args: readonly string[]): readonl
   ...args,
 ];
 
+/** Part of the warning of a node that waits for `synod init`. */
+const AWAITS_INIT = 'no cluster yet: no initial node has data';
+/** The clusters for which that command is running. */
+const foundingClusters = new Set<string>();
+
 /** A child process whose output is recorded. */
 export class Program {
   /** Everything that it printed, on stdout and stderr. */
@@ -39,6 +44,8 @@ export class Program {
   readonly child: ChildProcess;
   /** Resolves with the exit code once all output has been read. */
   readonly code: Promise<number | null>;
+  /** Set this to false to leave a node of a new cluster waiting. By default, the test runs `synod init` when the node asks for it. */
+  foundsCluster = true;
   #stdout = '';
   #isClosed = false;
   readonly #changes = new EventEmitter().setMaxListeners(0);
@@ -58,7 +65,28 @@ export class Program {
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.output += text;
         this.#changes.emit('change');
+        if (!this.foundsCluster || !this.output.slice(-text.length - AWAITS_INIT.length).includes(AWAITS_INIT)) return;
+        this.foundsCluster = false;
+        this.#runInit(env, directory);
       });
+  }
+
+  /** Runs `synod init` as the node's operator would: on its host, with its variables, and only once for a cluster. */
+  #runInit(env: NodeJS.ProcessEnv, directory: string): void {
+    const address = /answers operators at \w+:\/\/(\S+)/.exec(this.output)?.[1] ?? env.SYNOD_OPERATOR;
+    const cluster = JSON.stringify([directory, env.SYNOD_PEERS, env.SYNOD_CLUSTER, env.SYNOD_DATA]);
+    if (address === undefined || foundingClusters.has(cluster)) return;
+    foundingClusters.add(cluster);
+    const { spawnargs } = this.child;
+    const onHost = spawnargs.slice(0, Math.max(0, spawnargs.indexOf(process.execPath)));
+    const node = [process.execPath, ...spawnargs.filter((word) => word.startsWith('--env-file'))];
+    const at = address.replace(/^(0\.0\.0\.0|\[::\])/, '127.0.0.1');
+    const init = new Program([...onHost, ...node, bundleOf('synod'), 'init', '--at', at], env, directory);
+    void this.code.then(() => init.kill());
+    void init.ending().then(([code, output]) => {
+      foundingClusters.delete(cluster);
+      if (code !== 0 && this.isRunning) console.error(`synod init has failed: ${output}`);
+    });
   }
 
   get isRunning(): boolean {

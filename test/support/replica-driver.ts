@@ -1,5 +1,6 @@
 import type { Codec, StateMachine } from '@synod/core';
 import { Container, type ContainerModule } from 'inversify';
+import type { Random } from '../../packages/core/src/actor/random.js';
 import type { Entry } from '../../packages/core/src/replication/log/entry.js';
 import type { Replica } from '../../packages/core/src/replication/replica.js';
 
@@ -64,10 +65,22 @@ export class ReplicaDriver {
 
   /** Executes a slot, and again without the commands that threw. Returns their positions and the encoded results. */
   execute(entry: Entry): { readonly threw: readonly number[]; readonly results: Uint8Array | undefined } {
-    let outcome = this.replica.execute(entry);
+    const drafted = this.#drafted(entry);
+    let outcome = this.replica.execute(drafted);
     const threw = outcome?.outcome === 'threw' ? outcome.threw.map(({ command }) => command) : [];
     if (threw.length > 0) outcome = this.replica.execute(entry, new Set(threw));
     return { threw, results: outcome?.outcome === 'executed' ? outcome.results : undefined };
+  }
+
+  /** Adds the draft that the entry's leader would have requested. Earlier releases have no drafts. */
+  #drafted(entry: Entry): Entry {
+    const { replica } = this;
+    if (!replica.appliesDrafts) return entry;
+    const random = { uint32: () => replica.next } as Random;
+    const step = { index: replica.next, time: entry.time, random, entryBytes: Number.POSITIVE_INFINITY, isLastResort: true };
+    if (entry.type === BATCH) return { ...entry, draft: replica.drafter.draft([entry], step)[0] };
+    const version = entry.type === BARRIER ? (entry.payload[4] ?? 0) : 0;
+    return version > replica.version ? { ...entry, draft: replica.drafter.draftMigration(version, step)[0] } : entry;
   }
 
   /** Throws if the query fails. */

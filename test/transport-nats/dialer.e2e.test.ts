@@ -9,12 +9,12 @@ import { silentLogger } from '@synod/core';
 import * as nats2 from 'nats';
 import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Dialer } from '../../packages/transport-nats/src/dialer.js';
 import { probe as readGreeting } from '../../packages/transport-nats/src/server-probe.js';
 import { authority, EXPIRED, THIS_ADDRESS, THIS_NAME } from '../support/certificates.js';
 import { operator, tlsConfiguration } from './server-configuration.js';
 import {
   bytes,
+  dialerFor,
   directory,
   freePorts,
   type NatsServer,
@@ -135,7 +135,7 @@ test.each([
   const trusted = await authority();
   const { port } = await runningNatsServer(await tlsConfiguration(trusted, undefined, [certified]));
   const [down] = await freePorts(1);
-  const dialer = new Dialer({ servers: [`localhost:${down}`], tls: { ca: trusted.certificate } }, 'test');
+  const dialer = dialerFor({ servers: [`localhost:${down}`], tls: { ca: trusted.certificate } });
   dialer.setAdvertisedServers([`127.0.0.1:${port}`]);
   const dialing = dialer.dial(new AbortController().signal, (failures) => {
     throw failures.find(({ server }) => server === `127.0.0.1:${port}`)?.error;

@@ -2,7 +2,6 @@ import { createServer } from 'node:net';
 import { colocated, silentLogger } from '@synod/core';
 import { DropCounter } from '@synod/core/transport';
 import { expect, onTestFinished, test } from 'vitest';
-import { Dialer } from '../../packages/transport-nats/src/dialer.js';
 import { ManagedUplink } from '../../packages/transport-nats/src/managed-uplink.js';
 import { checkOptions } from '../../packages/transport-nats/src/options.js';
 import { probe as probeServer } from '../../packages/transport-nats/src/server-probe.js';
@@ -11,9 +10,11 @@ import { nextTurn } from '../support/sockets.js';
 import { pausableProxy } from './proxy.js';
 import {
   bytes,
+  dialerFor,
   freePorts,
   type NatsServer,
   natsServer,
+  policyFor,
   probe,
   received,
   reported,
@@ -203,7 +204,7 @@ test('advertised servers are not tried while a configured server is up', async (
   const [other] = (await freePorts(1)) as [number];
   await new Promise<void>((done) => trap.listen(other, '127.0.0.1', done));
   onTestFinished(() => void trap.close());
-  const dialer = new Dialer({ servers: [`127.0.0.1:${port}`] }, 'test');
+  const dialer = dialerFor({ servers: [`127.0.0.1:${port}`] });
   for (let i = 0; i < 10; i++) {
     dialer.setAdvertisedServers([`127.0.0.1:${other}`]);
     dialer.resetBackoff();
@@ -215,7 +216,7 @@ test('advertised servers are not tried while a configured server is up', async (
 test('a server with an unknown host name is reported with the reason', async () => {
   const { url } = await runningNatsServer();
   const failures: string[] = [];
-  const dialer = new Dialer({ servers: ['kv..b:4222'] }, 'test');
+  const dialer = dialerFor({ servers: ['kv..b:4222'] });
   const stop = new AbortController();
   await dialer.dial(stop.signal, (failed) => {
     failures.push(...failed.map(({ error }) => error.message));
@@ -223,18 +224,20 @@ test('a server with an unknown host name is reported with the reason', async () 
   });
   expect(failures).toEqual([expect.stringMatching(/^its host name is unknown to the name server/)]);
   const [a, b] = await Promise.all([
-    started('a', { servers: ['kv..b:4222', url] }),
+    started('a', { servers: ['kv..b.localhost:4222', url] }),
     started('b', { servers: url.replace('127.0.0.1', 'localhost') }),
   ]);
   await resendUntil(() => a.transport.send('b', bytes('hello')), received(b, 'hello'));
 });
 
 test('stop during a reconnect closes the new connection', async () => {
-  const { limits, access } = checkOptions({ servers: (await runningNatsServer()).url });
+  const options = { servers: (await runningNatsServer()).url };
+  const { limits, access } = checkOptions(options);
   const stopping = new AbortController();
   const context = {
     ...{ self: 'a', isClient: false, incarnation: 'one', limits, logger: silentLogger, signal: stopping.signal },
     subjects: new Subjects({ self: 'a', cluster: 'test', topology: colocated(['a']) }),
+    policy: policyFor(options),
     tally: new DropCounter(() => {}),
     deliver: () => {},
     reportStatus: () => {},

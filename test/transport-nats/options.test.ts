@@ -128,7 +128,8 @@ test.each<[string, (text: string) => string]>([
   ['spaces around each line', (text) => text.replaceAll('\n', ' \t\n  ')],
   ['no final line break', (text) => text.replace(/(END USER NKEY SEED-+).*/s, '$1').trimEnd()],
 ])('credentials and seeds that were saved with %s give the same login', (_, save) => {
-  const login = (secret: { creds: string } | { nkey: string }) => checkOptions({ servers, ...secret }).access!.authenticator!('nonce');
+  const login = (secret: { creds: string } | { nkey: string }) =>
+    checkOptions({ servers, ...secret }).access!.login().authenticator!('nonce');
   expect(login({ creds: save(creds) })).toEqual(credsAuthenticator(Buffer.from(creds))('nonce'));
   expect(login({ nkey: save(`${seed}\n`) })).toEqual(nkeyAuthenticator(Buffer.from(seed))('nonce'));
 });

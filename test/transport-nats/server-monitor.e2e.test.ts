@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { Dialer } from '../../packages/transport-nats/src/dialer.js';
 import { nextTurn } from '../support/sockets.js';
 import { pausableProxy } from './proxy.js';
 import {
   bytes,
+  dialerFor,
   type NatsServer,
   natsServer,
   received,
@@ -83,7 +83,7 @@ test('the next server is tried while the attempt at a silent one is pending', as
     events.push('tried the next');
     return port;
   });
-  const dialer = new Dialer({ servers: [`127.0.0.1:${(silent.address() as AddressInfo).port}`] }, 'test');
+  const dialer = dialerFor({ servers: [`127.0.0.1:${(silent.address() as AddressInfo).port}`] });
   dialer.setAdvertisedServers([new URL(next.url).host]);
   await (await dialer.dial(new AbortController().signal, () => {}))?.close();
   // The probe and the NATS client each connect once.

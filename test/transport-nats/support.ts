@@ -1,6 +1,9 @@
 import { colocated, type Logger } from '@synod/core';
 import type { NatsOptions } from '@synod/transport-nats';
 import { NatsTransport } from '../../packages/transport-nats/dist/nats-transport.js';
+import { Dialer } from '../../packages/transport-nats/src/dialer.js';
+import { checkOptions } from '../../packages/transport-nats/src/options.js';
+import { ServerPolicy } from '../../packages/transport-nats/src/server-policy.js';
 import { type Probe as AnyProbe, probing } from '../support/probe.js';
 
 export { directory, freePorts, run } from '../support/machine.js';
@@ -24,3 +27,8 @@ export const started = async (self: string, options: NatsOptions, setting?: Sett
   await made.transport.start();
   return made;
 };
+
+export const policyFor = (options: NatsOptions): ServerPolicy =>
+  new ServerPolicy({ self: 'a', cluster: 'test', topology: colocated(NODES) }, checkOptions(options), {});
+
+export const dialerFor = (options: NatsOptions): Dialer => new Dialer(checkOptions(options).access!, policyFor(options), 'test');

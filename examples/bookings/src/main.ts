@@ -73,6 +73,7 @@ await runNode(
         .then(([status, body]) => response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`));
     }).listen(http, '127.0.0.1');
   },
-  { env },
+  // Only the trial on this machine founds its cluster by itself. Any other deployment waits for "synod init".
+  { env, init: process.env.SYNOD_PEERS === undefined },
 );
 console.log(`node ${self} serves http://127.0.0.1:${http}`);

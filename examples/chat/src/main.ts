@@ -30,7 +30,8 @@ const variablesOf = (self: string) => ({
 /** Runs a node until its process exits or the example shuts down. Rejects if the node cannot start. */
 const runProcess = async (self: string): Promise<void> => {
   const env = { ...process.env, ...variablesOf(self) };
-  const child = fork(new URL('node.ts', import.meta.url), { env, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+  // The data directory is new, and temporary.
+  const child = fork(new URL('node.ts', import.meta.url), ['--init'], { env, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const stop = (): void => void child.kill('SIGTERM');
   signal.addEventListener('abort', stop);
   const exited = once(child, 'exit');

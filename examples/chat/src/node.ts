@@ -10,5 +10,6 @@ const host = process.env.CHAT_HOST ?? (KUBERNETES_SERVICE_HOST === undefined ? '
 await runNode(
   ({ self }) => [withModel(mockModel(`Mock model on node ${self}`)), chat],
   (node) => webServer(node.id, CHAT_URLS?.split(',') ?? [], node.of(chat).Conversation).listen(Number(PORT), host),
+  { init: process.argv.includes('--init') },
 );
 process.send?.('started');

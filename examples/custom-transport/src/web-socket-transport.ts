@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { isIPv6 } from 'node:net';
 import { ConfigurationError, type Part } from 'synod';
 import { DROP_REASONS, type DropReason, defineTransport, type TransportDriver, type TransportHost } from 'synod/core/transport';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -75,13 +76,14 @@ class WebSocketDriver implements TransportDriver {
 
   async #listen(port: number): Promise<void> {
     const { host } = this;
+    const address = this.options.host ?? '127.0.0.1';
     const verifyClient: WebSocketServer['options']['verifyClient'] = ({ req }, answer) => {
       const { cluster, from, to } = parseHandshake(req.url);
       const isAccepted = cluster === host.cluster && to === host.self && from !== '' && from !== host.self;
       if (!isAccepted) host.report({ status: 'refused', reason: `${from} looked for ${to} of the cluster ${cluster}` });
       answer(isAccepted, 403);
     };
-    const server = new WebSocketServer({ server: this.#server.listen(port, this.options.host ?? '127.0.0.1'), verifyClient, ...SETTINGS });
+    const server = new WebSocketServer({ server: this.#server.listen(port, address), verifyClient, ...SETTINGS });
     server.on('connection', (socket, { url }) => {
       const { from } = parseHandshake(url);
       // Frames to nodes use outbound connections. Frames to a client use its inbound connection: the newest, if it reconnects.
@@ -94,7 +96,7 @@ class WebSocketDriver implements TransportDriver {
     // A port that is in use rejects this, which also keeps a second node of this name from starting.
     await once(server, 'listening');
     server.on('error', ({ message }) => host.report({ status: 'refused', reason: message }));
-    host.report({ status: 'listening', at: `port ${port}` });
+    host.report({ status: 'listening', at: `ws://${isIPv6(address) ? `[${address}]` : address}:${port}` });
   }
 
   #dial(node: string, delayMs: number, signal: AbortSignal): void {

@@ -13,9 +13,9 @@ cluster: shop
 initialReplicas: 3
 # The number of members. 0 stops all pods, and keeps the members.
 replicas: 3
-# "replicas" founds an empty cluster only once all pods have reported that they have no data. Set "none" after the first start: the pods
-# then never found one, even if every volume is lost. A restore still works. A pod reads this at its next start.
-foundWith: replicas
+# "helm install" founds the cluster, unless a pod has data. An upgrade never does. Argo CD renders every release as an installation, so set
+# false there after the first one.
+init: true
 # Starts the update with this revision number even if the cluster cannot spare a voter. Set it only for an update that repairs the cluster,
 # to one more than the last revision in "helm history". Later updates are checked again.
 forceUpdate: 0
@@ -55,7 +55,7 @@ transport:
   name: tcp
   # To change the transport of a running cluster, set this to the previous name. Clear it in any upgrade after the clients have moved.
   from: ""
-  # The NATS servers, separated by commas. They need TLS. Their login is the secret's key nats-token, or nats-user and nats-password.
+  # The NATS servers, separated by commas. They need TLS and a login, which is the secret's key nats-token, or nats-user and nats-password.
   natsUrl: ""
 
 # Programs that connect to the nodes as Synod clients, such as a web tier. A client is as trusted as a member.

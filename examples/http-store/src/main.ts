@@ -25,5 +25,7 @@ const env = {
   SYNOD_OPERATOR: '127.0.0.1:0',
   ...process.env,
 };
-await runNode([values], (node) => httpStore(node).listen(NODES[self].http, '127.0.0.1'), { env });
+// Only the trial on this machine founds its cluster by itself. Any other deployment waits for "synod init".
+const init = process.env.SYNOD_PEERS === undefined;
+await runNode([values], (node) => httpStore(node).listen(NODES[self].http, '127.0.0.1'), { env, init });
 console.log(`node ${self} serves http://127.0.0.1:${NODES[self].http}`);

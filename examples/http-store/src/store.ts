@@ -21,7 +21,7 @@ interface Put {
 /** The number of requests remembered for each key. */
 const MOST_REQUESTS = 16;
 
-/** The replicated state. Commands run on every node in the same order, so they must depend only on the state and their arguments. */
+/** The replicated state. One node runs each command, and the log carries its writes to the others. */
 export const values = replicated({
   name: 'values',
   initial: entries<Value>(),

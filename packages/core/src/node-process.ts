@@ -29,6 +29,7 @@ export interface Builtins {
     mkdtempSync(prefix: string): string;
     rmSync(path: string, options: { recursive: true; force: true }): void;
     appendFileSync(path: string, data: Uint8Array, options: { mode: number }): void;
+    writeFileSync(path: string, data: string, options: { mode: number }): void;
     utimesSync(path: string, accessed: Date, modified: Date): void;
     rmdirSync(path: string): void;
     readFileSync(path: string, encoding: 'utf8'): string;

@@ -107,11 +107,6 @@ export class Cipher {
     return this.#reloadKeys().current;
   }
 
-  /** Returns true if the ciphertext holds an empty plaintext. */
-  isEmpty(bytes: Uint8Array): boolean {
-    return bytes.length === headerLength(bytes) + TAG_BYTES;
-  }
-
   /** Decrypts and authenticates `bytes`. Throws `StorageError`: `NOT_ENCRYPTED`, `UNKNOWN_KEY` or `WRONG_KEY`. */
   decrypt(bytes: Uint8Array, location: string): Uint8Array {
     const length = headerLength(bytes);
@@ -162,6 +157,9 @@ const ENABLE_ENCRYPTION_ADVICE =
   'To encrypt the data of a running cluster, replace its nodes one by one (docs/membership.md). With fewer than three voters, back up and restore instead';
 
 const headerLength = (bytes: Uint8Array): number => 2 + (bytes[1] ?? 0) + SALT_BYTES + COUNTER_BYTES;
+
+/** Returns true if the ciphertext holds an empty plaintext. */
+export const isEmpty = (bytes: Uint8Array): boolean => bytes.length === headerLength(bytes) + TAG_BYTES;
 
 export const keyNameOf = (bytes: Uint8Array): string => ascii.decode(bytes.subarray(2, 2 + (bytes[1] ?? 0)));
 

@@ -1,5 +1,5 @@
 import { type Logger, silentLogger } from '@synod/core';
-import { IS_NEW } from '@synod/core/internal';
+import { type BackupCipher, CIPHER, DATA_DIRECTORY, HAS_ROOM, IS_NEW } from '@synod/core/internal';
 import type { LogRecord, Recovered, RecoveredRole, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import {
   catchError,
@@ -13,13 +13,17 @@ import {
   type ObservableInput,
   of,
   onErrorResumeNext,
+  tap,
   throwError,
 } from 'rxjs';
 import { Cipher, Origin, separatorFor } from './cipher.js';
 import { chunkAssociatedData, convertRole, decryptedRoles, type Owner, recordAssociatedData } from './decrypt-recovered-data.js';
 import { encryptPart } from './encrypted-stream.js';
-import { endsUnsynced, mergeRecords, provesUpgrade, usesOtherKey } from './key-rotation.js';
+import { bytesOf, endsUnsynced, mergeRecords, provesUpgrade, usesOtherKey } from './key-rotation.js';
 import type { KeySource } from './keys.js';
+
+/** The free space that the re-encryption of a role needs, as a multiple of its size. A storage adds framing, and may copy it to compact it. */
+const SPACE_FACTOR = 2;
 
 /** Encryption at rest: wraps another storage and encrypts all data passed to it. Role names, sizes and times remain visible there. */
 export class EncryptedStorage implements Storage {
@@ -34,7 +38,7 @@ export class EncryptedStorage implements Storage {
   constructor(
     private readonly storage: Storage,
     keys: KeySource,
-    logger: Logger = silentLogger,
+    private readonly logger: Logger = silentLogger,
   ) {
     this.#cipher = new Cipher(keys, (reason) =>
       logger.error(`encryption: cannot reload the keys, and keeps using the current ones: ${reason}`),
@@ -45,6 +49,16 @@ export class EncryptedStorage implements Storage {
 
   get capabilities(): StorageCapabilities {
     return this.storage.capabilities;
+  }
+
+  /** @internal */
+  get [DATA_DIRECTORY](): string | undefined {
+    return this.storage[DATA_DIRECTORY];
+  }
+
+  /** @internal */
+  get [CIPHER](): BackupCipher {
+    return this.#cipher;
   }
 
   /** @internal */
@@ -81,18 +95,35 @@ export class EncryptedStorage implements Storage {
     );
   }
 
-  /** Re-encrypts each role that uses an old key. */
+  /** Re-encrypts each role that uses an old key. It skips one that does not fit, because only a running node frees space. */
   #replaceOldKeys({ position, roles }: Recovered, plainRoles: Recovered['roles']): Observable<never> {
     const [cipher, current] = [this.#cipher, this.#cipher.currentKeyName];
+    const skipped: string[] = [];
+    const replace = (role: string, stored: RecoveredRole): ObservableInput<unknown> => {
+      const plain = plainRoles.get(role) as RecoveredRole;
+      if (endsUnsynced(stored)) this.keepUnsynced({ role, bytes: [...plain.records].at(-1) as Uint8Array });
+      const encrypted = convertRole(this.#owner, role, plain, (bytes, location) => cipher.encrypt(bytes, location, Origin.Upgraded));
+      return this.storage.checkpoint(role, position, mergeRecords(encrypted, separatorFor(current)));
+    };
+    const warnOfSkipped = (): void => {
+      if (skipped.length > 0)
+        this.logger.warn(
+          `encryption: the disk has no room to encrypt ${skipped.join(', ')} with key ${current}. Keep the old keys, free up space, and restart the node`,
+        );
+    };
     return from([...roles].filter(([, stored]) => usesOtherKey(stored, current))).pipe(
-      concatMap(([role, stored]) => {
-        const plain = plainRoles.get(role) as RecoveredRole;
-        if (endsUnsynced(stored)) this.keepUnsynced({ role, bytes: [...plain.records].at(-1) as Uint8Array });
-        const encrypted = convertRole(this.#owner, role, plain, (bytes, location) => cipher.encrypt(bytes, location, Origin.Upgraded));
-        return this.storage.checkpoint(role, position, mergeRecords(encrypted, separatorFor(current)));
-      }),
+      concatMap(([role, stored]) =>
+        from(this.#hasRoomFor(SPACE_FACTOR * bytesOf(stored))).pipe(
+          concatMap((hasRoom) => (hasRoom ? replace(role, stored) : of(skipped.push(role)))),
+        ),
+      ),
+      tap({ complete: warnOfSkipped }),
       ignoreElements(),
     );
+  }
+
+  #hasRoomFor(bytes: number): ObservableInput<boolean> {
+    return this.storage[HAS_ROOM]?.(bytes) ?? of(bytes <= (this.storage.freeBytes?.() ?? Number.POSITIVE_INFINITY));
   }
 
   /** @internal */

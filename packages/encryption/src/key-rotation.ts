@@ -17,6 +17,9 @@ const someCiphertext = ({ checkpoint = [], records }: RecoveredRole, matches: (b
 export const usesOtherKey = (role: RecoveredRole, current: string): boolean =>
   someCiphertext(role, (bytes) => keyNameOf(bytes) !== current);
 
+export const bytesOf = ({ checkpoint = [], records }: RecoveredRole): number =>
+  Iterator.concat(checkpoint, records).reduce((sum, { length }) => sum + length, 0);
+
 export const provesUpgrade = (role: RecoveredRole): boolean => someCiphertext(role, (bytes) => originOf(bytes) !== Origin.Unknown);
 
 /** Returns true if the storage keeps the role's last record apart, where no checkpoint replaces it. */

@@ -6,8 +6,8 @@ import { ConfigurationError, type Logger, type Node } from '@synod/core';
 import { isLoopback } from '@synod/core/internal/text';
 import type { Credentials } from './credentials.js';
 import { acceptTls } from './http/accept-tls.js';
-import { changeMembers, resyncLogTime, skip, switchFormat, transfer } from './http/admin-action-routes.js';
-import { type AccessLevel, refusalOf } from './http/authorization.js';
+import { changeMembers, init, resyncLogTime, skip, switchFormat, transfer } from './http/admin-action-routes.js';
+import { type AccessLevel, isLocal, refusalOf } from './http/authorization.js';
 import { backup } from './http/backup.js';
 import { ConnectionLimiter } from './http/connection-limiter.js';
 import { events } from './http/events.js';
@@ -18,6 +18,7 @@ import type { Route, Routes } from './http/route.js';
 import { traces } from './http/traces.js';
 import { page } from './live/serve-dashboard-page.js';
 import type { StatusFeed } from './live/status-feed.js';
+import type { LocalToken } from './local-token.js';
 import { whyNotReady } from './readiness.js';
 import type { MetricsHistory } from './status/metrics-history.js';
 import { peerPortsOf } from './status/peer-ports.js';
@@ -29,6 +30,7 @@ export interface AdminServerOptions {
   /** True to listen on a free port if `port` is in use. */
   readonly isMovable?: boolean;
   readonly credentials: Credentials;
+  readonly localToken: LocalToken | undefined;
   readonly logger: Logger;
   readonly notReady: (() => string | undefined) | undefined;
   /** The operator ports of other nodes, as far as the program lists them. */
@@ -78,6 +80,7 @@ export class AdminServer {
       '/live': get('read', (_, response) => live.addViewer(response)),
       '/backup': get('action', (request, response) => backup(node, request, response)),
       '/traces': get('action', (_, response) => traces(node, response)),
+      '/init': post('action', (request, response) => init(node, request, response)),
       '/transfer': post('action', (request, response) => transfer(node, request, response)),
       '/upgrade': post('action', (request, response) => switchFormat(node, request, response)),
       '/clocks': post('action', (request, response) => resyncLogTime(node, request, response)),
@@ -91,9 +94,9 @@ export class AdminServer {
   /** Starts listening, and resolves with the server's URL. */
   async open(): Promise<string> {
     const server = createServer(inTurn((request, response) => void this.#handleRequest(request, response)));
-    const { keys } = this.options.credentials;
-    if (keys.length > 0)
-      acceptTls(server, keys, {
+    const { credentials } = this.options;
+    if (credentials.hasSecret)
+      acceptTls(server, credentials, {
         onSecure: (socket, secure) => this.#connectionLimiter.replace(socket, secure),
         onMismatch: ({ remoteAddress }) => this.#warnOfMismatch(remoteAddress),
       });
@@ -105,6 +108,7 @@ export class AdminServer {
         isMovable && port !== 0 && error.code === 'EADDRINUSE' ? listen(0) : Promise.reject(cannotListen(host, port, error)),
       );
     await listen(this.options.port);
+    this.options.localToken?.start();
     // A failure to accept a connection must not end the process.
     server.on('error', () => {});
     const at = server.address() as AddressInfo;
@@ -120,6 +124,7 @@ export class AdminServer {
     const graceTimer = setTimeout(() => this.#connectionLimiter.closeAll(), SHUTDOWN_GRACE_MS);
     await closed;
     clearTimeout(graceTimer);
+    this.options.localToken?.stop();
   }
 
   #warnOfMismatch(address: string | undefined): void {
@@ -136,14 +141,16 @@ export class AdminServer {
     response.once('close', () => this.#connectionLimiter.setActivity(socket, 'none'));
     try {
       if (route === undefined) return text(response, 404, `there is no ${name}; there are ${Object.keys(this.#routes).join(', ')}`);
-      const isAction = route.access === 'action' || route.access === 'data';
+      const isAction = route.access === 'action';
       if (request.method !== route.method && !(request.method === 'HEAD' && route.method === 'GET' && !isAction)) {
         response.setHeader('allow', route.method);
         return text(response, 405, `${name} takes ${route.method}`);
       }
-      const refusal = refusalOf(request, route.access, { credentials: this.options.credentials, isOnLoopback: this.#isOnLoopback });
+      const { credentials, localToken } = this.options;
+      const refusal = refusalOf(request, route.access, { credentials, localToken: localToken?.value, isOnLoopback: this.#isOnLoopback });
       if (refusal?.status === 401) {
         response.setHeader('www-authenticate', 'Bearer');
+        if (isLocal(request)) localToken?.offer(request, response);
         // The page contains no data, and asks for the token.
         if (name === '/') return await page(response, refusal.status);
       }

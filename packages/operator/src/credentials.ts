@@ -1,4 +1,5 @@
 import { createHash, hkdfSync } from 'node:crypto';
+import type { Socket } from 'node:net';
 import type { ClusterSecret } from '@synod/core/internal/text';
 import { READ_TOKEN_PREFIX } from './text/read-token.js';
 
@@ -27,6 +28,7 @@ const readTokenOf = (key: Uint8Array): string => `${READ_TOKEN_PREFIX}${Buffer.f
  */
 export class Credentials {
   readonly isInsecure: boolean;
+  readonly #secret: ClusterSecret | undefined;
   readonly #keys: readonly PreSharedKey[];
   readonly #tokens: readonly string[];
   readonly #readTokensOfSecret: readonly string[];
@@ -34,6 +36,7 @@ export class Credentials {
 
   constructor({ secret, token, alternateToken, isInsecure = false }: CredentialSettings = {}) {
     this.isInsecure = isInsecure;
+    this.#secret = secret;
     this.#keys = secret?.keys('operator-tls').map((psk) => ({ psk, identity: createHash('sha256').update(psk).digest('hex') })) ?? [];
     this.#tokens = [token, alternateToken].filter((each) => each !== undefined);
     this.#readTokensOfSecret = secret?.keys('operator-read-token').map(readTokenOf) ?? [];
@@ -43,7 +46,17 @@ export class Credentials {
   }
 
   get keys(): readonly PreSharedKey[] {
-    return this.#keys;
+    return this.#accepted(this.#keys);
+  }
+
+  get hasSecret(): boolean {
+    return this.#secret !== undefined;
+  }
+
+  /** Returns the key with this identity, if it is accepted. Revoking it later closes `socket`. */
+  admit(identity: string, socket: Socket): Uint8Array | undefined {
+    const index = this.#keys.findIndex((key) => key.identity === identity);
+    return this.#secret?.admit(index, socket) ? this.#keys[index]?.psk : undefined;
   }
 
   /** The tokens that allow everything. */
@@ -53,7 +66,7 @@ export class Credentials {
 
   /** The tokens that allow only reading the status. */
   get readTokens(): readonly string[] {
-    return [...this.#readTokensOfSecret, ...this.#readTokensOfToken];
+    return [...this.#accepted(this.#readTokensOfSecret), ...this.#readTokensOfToken];
   }
 
   /** The read-only token to send without TLS, to a node that has no secret. */
@@ -63,5 +76,9 @@ export class Credentials {
 
   get isEmpty(): boolean {
     return this.#keys.length + this.#tokens.length === 0;
+  }
+
+  #accepted<Key>(ofSecret: readonly Key[]): readonly Key[] {
+    return ofSecret.filter((_, index) => this.#secret?.accepts(index));
   }
 }

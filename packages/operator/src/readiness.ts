@@ -40,10 +40,14 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
     (addition === 'awaits rollout' ? isNonMember(status) : addition === undefined && isPlacedElsewhere(status, groups));
   // Every caller waits for the backlog of a group, so no other node serves better. That backlog also delays the node's other groups.
   const toleratesBacklog = Object.values(groups).some(hasGroupBacklog);
+  const hasChosenEntries = Object.values(groups).some(({ chosen = 0 }) => chosen > 0);
   const problems = Object.entries(groups).flatMap(([group, status]) => {
     // After a restart, an emptied acceptor takes its group for new until a voter replies. A leader or a chosen slot disproves that.
     const isDisproved = status.admitted === false && (status.leader !== undefined || (status.chosen ?? 0) > 0);
-    const isUnformed = (status.isNew && !isDisproved) || status.obstacleDiagnosis?.code === 'AWAITING_REMOVED_NODES';
+    // A read replica cannot see that a group is new. It only knows of no entry.
+    const mayBeNew = status.obstacle === undefined && status.verdict?.cause === 'NO_QUORUM' && !status.chosen && hasChosenEntries;
+    const code = status.obstacleDiagnosis?.code;
+    const isUnformed = (status.isNew && !isDisproved) || mayBeNew || code === 'AWAITING_REMOVED_NODES' || code === 'AWAITING_START';
     if ((isUnformed && hasOldGroup) || status.lackedBy?.some((other) => status.members?.includes(other) ?? true)) return [];
     const problem = problemOf(status, needsNoVote(status), toleratesBacklog, awaitsDisks(node as ClosedNodeStatus, status), joinWaitReason);
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];

@@ -32,7 +32,7 @@ export const systemdWatchdog = (): ReturnType<typeof service> =>
         shell.unref();
         // If the shell is killed, the messages cease, and systemd restarts the service.
         relay = shell.stdin.on('error', () => {});
-        // A node that waits for others (`foundWith`) must not block the command that starts them one after another.
+        // A node that waits for its cluster must not block the command that starts them one after another.
         node.events$.pipe(ofEvent('started', 'waiting')).subscribe(() => onStarted());
       },
       stop: async () => {

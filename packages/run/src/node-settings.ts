@@ -3,7 +3,7 @@ import type { Topology } from '@synod/core';
 import type { TcpTls } from '@synod/transport-tcp';
 import { ConfigError } from './settings/config-error.js';
 import { type Contacts, contactsIn } from './settings/contacts.js';
-import { dataParentIn, hasEntries } from './settings/data-directory.js';
+import { dataParentIn } from './settings/data-directory.js';
 import { describeValue } from './settings/describe-value.js';
 import { type ListenAddress, splitHostPort } from './settings/host-port.js';
 import { type Placement, placementIn } from './settings/placement.js';
@@ -107,7 +107,7 @@ export const deploymentIn = (given: Environment): Deployment => {
   return {
     placement,
     topology: topologyIn(env, ids),
-    contacts: contactsIn(env, placement.address === self, placement.peers, (name) => name === self || hasEntries(directory)),
+    contacts: contactsIn(env, placement.address === self, placement.peers),
     settings: {
       self,
       cluster: checkName('SYNOD_CLUSTER', nonEmpty(env.SYNOD_CLUSTER) ?? 'synod'),

@@ -18,9 +18,8 @@ export const restoreProgramIfRequested = (deployment: Deployment, env: Environme
   const { settings, topology, placement } = deployment;
   // A node that was added never passes the check of SYNOD_PEERS, but gets a value with which it can restore its own disk.
   const initialNodes = placement.isJoining ? [settings.self] : topology.nodes.filter((node) => canHoldRestore(deployment, node));
-  return restoreIfRequested(nonEmpty(env.SYNOD_RESTORE), { ...settings, initialNodes }, (...from) =>
-    restoreProgram(deployment, env, parts, from),
-  );
+  const restore = (...from: string[]) => restoreProgram(deployment, env, parts, from);
+  return restoreIfRequested(nonEmpty(env.SYNOD_RESTORE), { ...settings, initialNodes }, restore, env);
 };
 
 /** Restores into the storage that the program would start with. */
@@ -57,7 +56,7 @@ const restoreProgram = async (deployment: Deployment, env: Environment, parts: r
     open: openCopy,
     storage: storage ?? defaultStorage(directory),
     target: storage === undefined ? directory : 'the storage',
-    parts: parts.filter((part) => part !== storage),
+    parts: [environmentPart(env), ...parts.filter((part) => part !== storage)],
     env,
   }).catch((error) => {
     throw error instanceof StorageError && mayConcernCopy && !hasOnlyBackups ? unreadableCopyError(error) : error;

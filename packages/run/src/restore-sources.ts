@@ -2,6 +2,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { latestBackup } from './latest-backup.js';
 import { ConfigError } from './settings/config-error.js';
+import { isDataDirectory } from './settings/data-directory.js';
 import { describeValue } from './settings/describe-value.js';
 
 /** True if the path is a backup file, not a node's data directory. */
@@ -9,8 +10,6 @@ export const isBackup = (path: string): boolean => statSync(path, { throwIfNoEnt
 
 /** True if LevelDB wrote the directory. */
 export const isLevelDirectory = (path: string): boolean => existsSync(join(path, 'CURRENT'));
-
-const isDataDirectory = (path: string): boolean => existsSync(join(path, 'IDENTITY')) || isLevelDirectory(path);
 
 const entriesOf = (directory: string): string[] => readdirSync(directory).map((name) => join(directory, name));
 

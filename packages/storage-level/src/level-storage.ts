@@ -1,5 +1,5 @@
 import { StorageError } from '@synod/core';
-import { IS_NEW } from '@synod/core/internal';
+import { DATA_DIRECTORY, HAS_ROOM, IS_NEW } from '@synod/core/internal';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import {
   type Attempt,
@@ -13,7 +13,7 @@ import {
   wait,
   withCloseTimeout,
 } from '@synod/storage-file/internal';
-import { asyncScheduler, firstValueFrom, lastValueFrom } from 'rxjs';
+import { asyncScheduler, firstValueFrom, lastValueFrom, type ObservableInput } from 'rxjs';
 import { AckWatermark, progressOf, runSteps } from './ack-watermark.js';
 import { corruptLogError, toStorageError } from './errors.js';
 import { identify, upgrade } from './identity.js';
@@ -83,6 +83,11 @@ export class LevelStorage implements Storage {
     this.#lifecycle = new Lifecycle(this.#options.directory);
   }
 
+  /** @internal */
+  get [DATA_DIRECTORY](): string | undefined {
+    return this.#options.directory;
+  }
+
   open(identity: StorageIdentity): Promise<Recovered> {
     return this.#run(() => this.#open(identity));
   }
@@ -144,6 +149,11 @@ export class LevelStorage implements Storage {
 
   freeBytes(): number {
     return this.#diskSpaceBudget?.freeBytes() ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** @internal */
+  [HAS_ROOM](bytes: number): ObservableInput<boolean> {
+    return this.#diskSpaceBudget?.hasRoomFor(bytes) ?? [true];
   }
 
   stateBytes(): number {

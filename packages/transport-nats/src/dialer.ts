@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
 import { ConfigurationError, errorFrom, randomBelow, SynodError, systemRandom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
+import { admitsAnyone } from './anonymous-probe.js';
 import {
   abandon,
   isCertificateRequired,
@@ -17,7 +18,8 @@ import {
 } from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
 import { hostAndPort } from './server-addresses.js';
-import { admitsAnyone, advertisedIn, NoGreetingError, offersTls, probe, readRefusal } from './server-probe.js';
+import type { ServerPolicy } from './server-policy.js';
+import { advertisedIn, NoGreetingError, offersTls, probe, readRefusal } from './server-probe.js';
 import { tlsFor } from './tls.js';
 
 /** Max time in ms to connect to one server, allowing for TLS and a slow network. */
@@ -34,7 +36,7 @@ const SURPLUS_BACKOFF_MS = 5_000;
 
 const TLS_PROXY =
   'Behind a proxy that terminates TLS, set tls.handshakeFirst (SYNOD_NATS_TLS_FIRST=true), and give the server "tls {}" and "allow_non_tls: true"';
-const ENABLE_TLS = `Enable TLS on the server. ${TLS_PROXY}`;
+const ENABLE_TLS = `Enable TLS on the server. To send the login and all data unencrypted, use nats:// and set SYNOD_NATS_PLAINTEXT=true. ${TLS_PROXY}`;
 
 const hostNames = new DnsResolver(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));
 
@@ -56,12 +58,6 @@ class ConnectionLimitError extends Error {
     super('the server or the account is at its connection limit (max_connections)');
   }
 }
-
-const openServerError = (server: string): ConfigurationError =>
-  new ConfigurationError(
-    'NO_CREDENTIALS',
-    `the NATS server ${server} admits clients without a login, so the cluster would be open. Configure its authorization, or set SYNOD_INSECURE=peer`,
-  );
 
 /** Returns the configuration error that caused a failure, or undefined if retrying may help. */
 export const permanentErrorOf = ({ server, error }: Failure): SynodError | undefined => {
@@ -88,6 +84,7 @@ const explainTlsFailure = (error: Error): string => {
 /** Returns what to do after every one of `servers` has failed. */
 export const adviceFor = (failures: readonly Failure[], servers: string): string => {
   if (failures.some(({ error }) => error instanceof ConnectionLimitError)) return 'Run fewer clients, or raise the limit';
+  if (failures.some(({ error }) => isUnauthorized(error))) return 'Renew the login, or restore its user on the servers';
   if (failures.some(({ error }) => isTlsUnavailable(error))) return ENABLE_TLS;
   if (failures.some(({ error }) => error instanceof NoGreetingError))
     return `It accepts connections, so it is stalled, or expects the TLS handshake first. ${TLS_PROXY}`;
@@ -111,6 +108,7 @@ export class Dialer {
   /** `name` is the connection name that the server displays. */
   constructor(
     private readonly serverAccess: ServerAccess,
+    private readonly policy: ServerPolicy,
     private readonly name: string,
     private readonly isClient = false,
   ) {}
@@ -125,15 +123,15 @@ export class Dialer {
     if (servers !== undefined) this.#advertisedServers = servers;
   }
 
-  /** With `requireLogin`, throws if any configured server is open, because it forwards to the others. Skips those that do not answer. */
+  /** Throws if any configured server is open, because it forwards to the others. Skips those that do not answer. */
   async checkServers(signal: AbortSignal): Promise<void> {
-    const { servers, tls, requireLogin } = this.serverAccess;
-    if (!requireLogin || servers.length === 1) return;
-    const greetingOf = async (server: string): Promise<string> =>
-      probe(server, tls?.handshakeFirst ? await tlsFor(tls, hostAndPort(server).host, []) : undefined, CHECK_TIMEOUT_MS, signal);
-    const greetings = await Promise.allSettled(servers.map(greetingOf));
-    const open = greetings.findIndex((each) => each.status === 'fulfilled' && admitsAnyone(each.value));
-    if (open >= 0) throw openServerError(servers[open]!);
+    const { servers, tls } = this.serverAccess;
+    if (servers.length === 1) return;
+    const isOpen = async (server: string): Promise<boolean> =>
+      this.policy.requiresLogin(server) &&
+      admitsAnyone(server, await tlsFor(tls ?? {}, hostAndPort(server).host, []), CHECK_TIMEOUT_MS, signal);
+    const open = (await Promise.all(servers.map((server) => isOpen(server).catch(() => false)))).indexOf(true);
+    if (open >= 0) this.policy.refuseOpenServer(servers[open]!);
   }
 
   /**
@@ -208,7 +206,8 @@ export class Dialer {
   }
 
   async #connect(target: Required<Target>, signal: AbortSignal, onGreeting: () => void): Promise<NatsConnection> {
-    const { tls, requireLogin, ...serverAccess } = this.serverAccess;
+    const { tls = this.policy.requiresTls(target.server) ? {} : undefined, login } = this.serverAccess;
+    if (tls === null) this.policy.refusePlaintext(target.server);
     const { host } = hostAndPort(target.server);
     const at = endpointOf(target);
     const aliases = this.#aliasesOf(target.server);
@@ -216,23 +215,25 @@ export class Dialer {
     const greeting = await probe(at, tlsOptions?.handshakeFirst === true ? tlsOptions : undefined, CONNECT_TIMEOUT_MS, signal).catch(
       (error: unknown) => (isTlsFailure(error) ? throwExplained(error, at, signal) : Promise.reject(error)),
     );
-    if (requireLogin && admitsAnyone(greeting)) throw openServerError(target.server);
     onGreeting();
+    const explain = (error: unknown): Promise<never> =>
+      // The greeting offered TLS, so plain text in its place is a refusal. The server may have room again before it could be asked why.
+      offersTls(greeting) && isPlainTextReply(error) ? Promise.reject(new ConnectionLimitError()) : throwExplained(error, at, signal);
+    if (this.policy.requiresLogin(target.server)) {
+      const probing = admitsAnyone(at, tlsOptions ?? {}, CONNECT_TIMEOUT_MS, signal);
+      if (await probing.catch(explain)) this.policy.refuseOpenServer(target.server);
+    }
     // The client is given only an IP address, so it also needs the host name if TLS is the server's choice.
     const secure = tls !== undefined || (offersTls(greeting) && tlsOptions?.servername !== undefined) ? { tls: tlsOptions } : {};
     const connection = await connect({
-      ...serverAccess,
+      ...login(),
       ...secure,
       servers: [at],
       name: this.name,
       noEcho: true,
       reconnect: false,
       timeout: CONNECT_TIMEOUT_MS,
-    }).catch((error: unknown) => {
-      // The greeting offered TLS, so plain text in its place is a refusal. The server may have room again before it could be asked why.
-      if (offersTls(greeting) && isPlainTextReply(error)) throw new ConnectionLimitError();
-      return throwExplained(error, at, signal);
-    });
+    }).catch(explain);
     // The client ignores servers that are advertised before TLS starts. A forged one cannot have a certificate from the user's own authority.
     if (tls?.ca !== undefined || tls?.caFile !== undefined) this.setAdvertisedServers(advertisedIn(greeting));
     return connection;

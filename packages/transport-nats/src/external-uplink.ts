@@ -31,13 +31,14 @@ export class ExternalUplink implements Uplink {
   }
 
   /**
-   * Waits until the connection has a server. Rejects if it is closed, or another node with this id is running.
+   * Waits until the connection has a server. Rejects if it is closed, its server admits anyone, or another node with this id is running.
    */
   async start(): Promise<void> {
     const { link } = this;
     const { signal, self, reportStatus } = this.context;
     try {
       await this.#flushWithRetry();
+      await this.context.policy.checkConnection(link.connection, signal);
       if (await link.isIdTaken()) throw duplicateNodeError(self, link);
       link.answerPresenceRequests();
       link.listen();
@@ -99,7 +100,11 @@ export class ExternalUplink implements Uplink {
   #onStateChange(state: LinkStateChange): void {
     if (state === 'online') this.#isSilent = false;
     this.#reportState();
-    if (state === 'online') warnOfDuplicate(this.context, this.link);
+    if (state !== 'online') return;
+    const { policy, signal, fail } = this.context;
+    // The connection may have moved to another server.
+    policy.checkConnection(this.link.connection, signal).catch(fail);
+    warnOfDuplicate(this.context, this.link);
   }
 
   #reportState(): void {

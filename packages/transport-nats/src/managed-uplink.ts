@@ -43,7 +43,7 @@ export class ManagedUplink implements Uplink {
     private readonly name: string,
     private readonly open: (link: NodeConnection, phase: Phase) => Promise<void> = (link, phase) => openForNode(context, link, phase),
   ) {
-    this.#dialer = new Dialer(serverAccess, name, context.isClient);
+    this.#dialer = new Dialer(serverAccess, context.policy, name, context.isClient);
   }
 
   /**

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { hostAndPort } from './server-addresses.js';
 
-const MAX_GREETING_LENGTH = 64 * 1024;
+export const MAX_GREETING_LENGTH = 64 * 1024;
 /** Max time in ms to wait for a server's refusal, which it sends unprompted. */
 const REFUSAL_TIMEOUT_MS = 250;
 
@@ -63,10 +63,6 @@ export const readRefusal = (server: string, signal: AbortSignal): Promise<string
 
 /** True if a server's first line makes the NATS client start TLS. */
 export const offersTls = (greeting: string): boolean => /"tls_(required|available)":\s*true/.test(greeting);
-
-/** True if a server's first line asks for neither a login nor a client certificate. Such a server ignores both. */
-export const admitsAnyone = (greeting: string): boolean =>
-  /^INFO /i.test(greeting) && !/"(auth_required|tls_verify)":\s*true/.test(greeting);
 
 /** Returns the servers that a server's first line advertises. */
 export const advertisedIn = (greeting: string): readonly string[] | undefined =>

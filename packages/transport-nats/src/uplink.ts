@@ -1,6 +1,7 @@
 import { type Logger, SynodError } from '@synod/core';
 import type { TransportStatus } from '@synod/core/transport';
 import type { LinkContext, NodeConnection } from './node-connection.js';
+import type { ServerPolicy } from './server-policy.js';
 
 /**
  * Obtains the transport's NATS connection and keeps it connected. One implementation opens its own connection, and the other uses the
@@ -19,6 +20,7 @@ export interface Uplink {
 
 /** What the transport provides to the `Uplink` that maintains its NATS connection. */
 export interface UplinkContext extends LinkContext {
+  readonly policy: ServerPolicy;
   readonly self: string;
   readonly isClient: boolean;
   readonly logger: Logger;

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { constants, createHash } from 'node:crypto';
 import { type ConnectionOptions, createSecureContext, type TlsOptions } from 'node:tls';
 import type { ClusterSecret } from '@synod/core/internal/text';
 import { isPlaintextPeerError, isTlsAlert } from './tls-errors.js';
@@ -19,14 +19,21 @@ export class PreSharedKeys {
 
   /** `admitsPlaintext` is true while an open cluster adopts the secret. */
   constructor(
-    secret: ClusterSecret,
+    readonly secret: ClusterSecret,
     readonly admitsPlaintext: boolean,
   ) {
-    const keys = new Map(secret.keys('tcp').map((key) => [fingerprintOf(key), key]));
-    this.serverOptions = { ...PROTOCOL, pskCallback: (_, identity) => keys.get(identity) ?? null };
+    const keys = secret.keys('tcp').map((psk) => ({ identity: fingerprintOf(psk), psk }));
+    const pskCallback: TlsOptions['pskCallback'] = (socket, given) => {
+      const index = keys.findIndex(({ identity }) => identity === given);
+      return secret.admit(index, socket) ? keys[index]!.psk : null;
+    };
+    // A session ticket would admit its holder after the key is revoked.
+    this.serverOptions = { ...PROTOCOL, pskCallback, secureOptions: constants.SSL_OP_NO_TICKET };
     // Trust no authority, so that a server cannot present a certificate in place of the key.
     const secureContext = createSecureContext({ ...PROTOCOL, ca: [] });
-    this.#keys = [...keys].map(([identity, psk]) => ({ secureContext, rejectUnauthorized: true, pskCallback: () => ({ identity, psk }) }));
+    // A node does not trust a server that has only a revoked key.
+    const presented = (index: number) => keys[secret.accepts(index) ? index : 1 - index] ?? keys[index]!;
+    this.#keys = keys.map((_, index) => ({ secureContext, rejectUnauthorized: true, pskCallback: () => presented(index) }));
   }
 
   /** The key that a connection tries first. */

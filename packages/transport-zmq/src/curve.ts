@@ -1,5 +1,6 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type { NodeIdentity } from '@synod/core';
+import type { ClusterSecret } from '@synod/core/internal/text';
 import { capability, curveKeyPair } from './load-zeromq.js';
 import { quoted, refuse } from './option-error.js';
 import { fromZ85, toZ85 } from './z85.js';
@@ -36,6 +37,7 @@ export type SecurityOptions = { readonly curveServerKey: string } | { readonly c
 export interface CurveKeys extends KeyPair {
   /** Set if the keys are derived from the secret. All members then have the same key, and `nodes` is empty. */
   readonly fromSecret?: {
+    readonly secret: ClusterSecret;
     /** The members' keys, for the secret and for its alternate. */
     readonly members: readonly KeyPair[];
     /** True while an open cluster adopts the secret. */

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import type { ClusterSecret } from '@synod/core/internal/text';
 import { endpointAt, hostAndPort, ipcPath } from './endpoint.js';
 import { HANDSHAKE_TIMEOUT_MS } from './socket-factory.js';
 
@@ -17,6 +18,8 @@ export interface Backends {
   /** One port for each key, in the order in which they are tried. */
   readonly curve: readonly number[];
   readonly plaintext: number | undefined;
+  /** The source of the keys, which may revoke one. */
+  readonly secret?: ClusterSecret | undefined;
 }
 
 /**
@@ -76,16 +79,18 @@ export class MechanismProxy {
       if (received.length > MAX_HANDSHAKE_BYTES) peer.destroy();
       else if (backend !== undefined) backend.write(chunk);
       else if (received.length >= GREETING_BYTES) {
-        const { curve, plaintext } = this.backends;
+        const { curve, plaintext, secret } = this.backends;
         const isPlaintext = plaintext !== undefined && received.toString('latin1', MECHANISM_OFFSET).startsWith('NULL\0');
         if (isPlaintext) this.#plaintextPeers.add(peer);
-        relayTo(isPlaintext ? [plaintext] : curve);
+        relayTo(isPlaintext ? [plaintext] : curve.filter((_, index) => secret?.accepts(index) ?? true));
       }
     };
 
     const relayTo = ([port, ...others]: readonly number[]): void => {
       if (port === undefined || peer.destroyed) return void peer.destroy();
       const socket = (backend = connect({ host: '127.0.0.1', port, noDelay: true }));
+      const keyIndex = this.backends.curve.indexOf(port);
+      if (keyIndex >= 0 && this.backends.secret?.admit(keyIndex, socket) === false) socket.destroy();
       let repliedBytes = 0;
       const onReply = (chunk: Buffer): void => {
         repliedBytes += chunk.length;

@@ -26,6 +26,6 @@ export const keysOfSecret = (
     nodes: new Map(),
     clients: new Set(clients.map(({ publicKey }) => publicKey)),
     // Clearing `curveServer` selects the NULL mechanism, also on a socket that connects.
-    fromSecret: { members, admitsPlaintext, attempts: admitsPlaintext ? [...attempts, { curveServer: false }] : attempts },
+    fromSecret: { secret, members, admitsPlaintext, attempts: admitsPlaintext ? [...attempts, { curveServer: false }] : attempts },
   };
 };

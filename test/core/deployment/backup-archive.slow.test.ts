@@ -7,6 +7,7 @@ import {
   MemoryNetwork,
   MemoryStorage,
   memoryTransport,
+  multiPaxos,
   type Part,
   readData,
   replicated,
@@ -27,6 +28,8 @@ import { FakeWorker } from '../threads/fake-worker.js';
 const fees = (fee: number) =>
   replicated({
     name: 'fees',
+    // In this format, each replica runs its own program.
+    protocol: multiPaxos({ format: 11 }),
     initial: { total: 0, ballast: 'x'.repeat(1_300_000) },
     commands: { charge: (value) => void (value.total += fee) },
     reads: { total: (value) => value.total },

@@ -51,7 +51,7 @@ describe('the file of a backup', () => {
     for (const other of ['no', 'a text that is no backup at all', '\0'.repeat(1000)])
       await expect(read(Buffer.from(other))).rejects.toMatchObject({ code: 'NO_BACKUP' });
     const later = Buffer.from(await made());
-    later.writeUInt32BE(2, 12);
+    later.writeUInt32BE(3, 12);
     later.writeUInt32BE(crc32(later, 0, 0, 16), 16);
     await expect(read(later)).rejects.toMatchObject({ code: 'BACKUP_VERSION' });
     const gone = backupCopy('gone', () => Promise.reject(new Error('no such file')));

@@ -34,6 +34,7 @@ const recorded = (
     inbound$: NEVER,
     status$: NEVER,
     capabilities: { maxFrameBytes: 1 << 24 },
+    isLocal: true,
     start: note('start', () => over.start?.() ?? EMPTY),
     send: () => true,
     stop: note('stop', () => over.stop?.() ?? EMPTY),

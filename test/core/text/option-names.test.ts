@@ -43,7 +43,7 @@ describe('an unknown option is refused at startup', () => {
   const extra = (options: object): object => options;
 
   test.each<[string, () => unknown]>([
-    ['a node has no option "foundwith". Did you mean "foundWith"?', () => createNode({ ...alone, ...extra({ foundwith: 'none' }) })],
+    ['a node has no option "readfrom". Did you mean "readFrom"?', () => createNode({ ...alone, ...extra({ readfrom: 'a' }) })],
     ['a node has no option "database". The options are self,', () => createNode({ ...alone, ...extra({ database: 'shop' }) })],
     ['restoreNode has no option "tell"', () => restoreNode({ ...alone, name: 'new', ...extra({ tell: () => {} }) }, [], memoryStorage())],
     ['an actor has no option "backOff". Did you mean "backoff"?', () => actor({ ...listener, ...extra({ backOff: { min: 1 } }) })],

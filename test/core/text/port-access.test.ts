@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { isLoopback, openPortError, portAccessOf } from '@synod/core/internal/text';
+import { checkEntrance, isLoopback, portAccessOf } from '@synod/core/internal/text';
 import type { AccessOptions, Environment } from '@synod/core/text';
 import { expect, test } from 'vitest';
 import { directory } from '../../support/machine.js';
@@ -76,5 +76,30 @@ test('only addresses and names of this machine count as loopback', () => {
 });
 
 test('the refusal of an open port names the secret, a command that makes one, and the opt-out', () => {
-  expect(openPortError('peer', '0.0.0.0:7101').message).toMatch(/0\.0\.0\.0:7101.*SYNOD_SECRET.*openssl rand -hex 32.*SYNOD_INSECURE=peer/);
+  const open = { port: 'peer', address: '0.0.0.0:7101', isLocal: false, isAuthenticated: false } as const;
+  expect(() => checkEntrance(open, {})).toThrow(/0\.0\.0\.0:7101.*SYNOD_SECRET.*openssl rand -hex 32.*SYNOD_INSECURE=peer/);
+});
+
+test.each([
+  '$(cat /run/secrets/synod-secret)',
+  '"$(openssl rand -hex 32)" # the secret',
+  '$(</run/secrets/the-secret-of-the-shop)',
+  '`cat /run/secrets/the-secret-of-the-shop`',
+  '<(pass show shop/production/synod-secret)',
+  '$THE_SECRET_OF_THE_SHOP_IN_PRODUCTION',
+  '$the_secret_of_the_shop_in_production',
+  '$env:THE_SECRET_OF_THE_SHOP_IN_PRODUCTION',
+  '%THE_SECRET_OF_THE_SHOP_IN_PRODUCTION%',
+  '{{ .Values.secretOfTheShopInProduction }}',
+  `$\{{ secrets.THE_SECRET_OF_THE_SHOP }}`,
+  `the-shop-in-production-$\{SHOP_SECRET}`,
+])('the secret %s is refused in a variable, a file and an option', async (secret) => {
+  const path = join(await directory(), 'secret');
+  writeFileSync(path, secret);
+  for (const read of [() => keysOf({ SYNOD_SECRET: secret }), () => keysOf({ SYNOD_SECRET_FILE: path }), () => keysOf({}, { secret })])
+    expect(read).toThrow('shell syntax that was not expanded');
+});
+
+test.each(['$2b$10$N9qo8uLOickgx2ZMRZoMye', 'k$(9x)`T%a%<($q}', '$uper$ecret'])('a secret may contain %s', (text) => {
+  expect(keysOf({ SYNOD_SECRET: `${text}${SECRET}` })).toHaveLength(1);
 });

@@ -5,9 +5,9 @@ import { SECURITY_VARIABLES } from '../../../packages/redis-store/src/environmen
 import { PLACEMENT_VARIABLES, TLS_VARIABLES } from '../../../packages/run/src/settings/variables.js';
 
 test('one warning lists the unknown names without their values', () => {
-  const env = { SYNOD_TLS_KEY_FILE: 'key.pem', SYNOD_FOUND_WHIT: 'none', SYNOD_OPERATOR_TOKEN: 'secret', SYNOD_PORT: '7101' };
+  const env = { SYNOD_TLS_KEY_FILE: 'key.pem', SYNOD_AUTO_JION: 'none', SYNOD_OPERATOR_TOKEN: 'secret', SYNOD_PORT: '7101' };
   expect(unknownVariablesWarning({ ...env, 'SYNOD_TOKEN secret': 'x', SYNOD_EMPTY: '', HOME: '/home' })).toBe(
-    'Synod ignores the unknown variables SYNOD_FOUND_WHIT (did you mean SYNOD_FOUND_WITH?), SYNOD_OPERATOR_TOKEN, SYNOD_PORT, SYNOD_TLS_KEY_FILE (did you mean SYNOD_TLS_KEY?)',
+    'Synod ignores the unknown variables SYNOD_AUTO_JION (did you mean SYNOD_AUTO_JOIN?), SYNOD_OPERATOR_TOKEN, SYNOD_PORT, SYNOD_TLS_KEY_FILE (did you mean SYNOD_TLS_KEY?)',
   );
 });
 

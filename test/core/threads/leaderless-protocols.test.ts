@@ -47,7 +47,7 @@ test.each([
   cluster.run(5000);
   const content = new Map([['seats', new Set([1n])]]);
   for (const node of nodes) {
-    expect(node.status().groups.value?.valueFormat).toBe(8);
+    expect(node.status().groups.value?.valueFormat).toBe(12);
     expect(await cluster.settle(node.of(value).submit(content))).toEqual(content);
     expect(await cluster.settle(node.of(value).query(null, { consistency: 'local' }))).toEqual(content);
   }

@@ -41,7 +41,7 @@ const start = async (worker: FakeWorker, ...parts: Part[]) => {
 
 test.each(['first', 'second'] as const)('of two exported versions, the worker runs the %s if the node has it', async (name) => {
   const first = bankWith(0);
-  const second = replicated({ version: 2, before: first, migrate: (old) => old, commands: { pay: () => 0 }, reads: {} });
+  const second = replicated({ version: 2, before: first, migrate: (old) => old, commands: {}, reads: {} });
   const exports = { first, second, alias: second.group };
   const { cluster, node, inWorker } = await start(new FakeWorker(exports), exports[name]);
   cluster.run(3000);

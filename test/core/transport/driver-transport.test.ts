@@ -1,4 +1,5 @@
 import { colocated, logger, memoryStorage, replicated, SynodError, silentLogger, startNode } from '@synod/core';
+import { portAccessOf } from '@synod/core/internal/text';
 import { ControlFrames, defineTransport, type TransportDriver, type TransportHost, type TransportStatus } from '@synod/core/transport';
 import { firstValueFrom } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -226,6 +227,36 @@ test('a node with a secret needs a driver that authenticates its peers, or the o
   expect(await openAccessWith({ isAuthenticated: true })).toBeUndefined();
   vi.stubEnv('SYNOD_INSECURE', 'peer');
   expect(await openAccessWith({})).toEqual({ peers: [] });
+});
+
+test.each([
+  ['redis://127.0.0.1:6379', true],
+  ['[::1]:7101', true],
+  ['channel://a', true],
+  ['port 7101', true],
+  ['redis://cache:6379', false],
+  ['wss://user@broker.example/path', false],
+  ['0.0.0.0:7101', false],
+])('a driver at %s needs credentials or the opt-out, unless it is local: %s', async (at, isLocal) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const outcomesWith = async (driver: Partial<TransportDriver>) => {
+    const creators: ((host: TransportHost) => TransportDriver)[] = [
+      (host) => ({ ...IDLE, open: async () => host.report({ status: 'listening', at }), ...driver }),
+      () => ({ ...IDLE, addressing: { ...NAMES, own: at }, ...driver }),
+    ];
+    const outcomes = new Set<unknown>();
+    for (const create of creators)
+      outcomes.add(
+        await new DriverTransport({ cluster: 'test', self: 'a' }, silentLogger, create, portAccessOf('peer'))
+          .start()
+          .catch(({ code }) => code),
+      );
+    return [...outcomes];
+  };
+  expect(await outcomesWith({})).toEqual([isLocal ? undefined : 'NO_CREDENTIALS']);
+  expect(await outcomesWith({ isAuthenticated: true })).toEqual([undefined]);
+  vi.stubEnv('SYNOD_INSECURE', 'peer');
+  expect(await outcomesWith({})).toEqual([undefined]);
 });
 
 test('host.fail fails a running node, which closes the driver once', async () => {

@@ -219,10 +219,10 @@ describe('partitions that share logs', () => {
   test.each([
     [true, /executed slot \d+ \(a command in partition 3\) differently from/],
     [false, /diverged from each other at slot \d+ \(a command in partition 3,/],
-  ])('report a replica whose writes diverge, with confirm: %s', async (confirm, report) => {
+  ])('report a replica whose writes diverge in format 11, with confirm: %s', async (confirm, report) => {
     let applied = 0;
     const unsteady = state({ initial: { n: 0 }, apply: (value, _: null) => void (value.n = applied++), read: () => 0 });
-    const whole = partitioned('p', LAYOUT, multiPaxos({ confirm }), unsteady);
+    const whole = partitioned('p', LAYOUT, multiPaxos({ format: 11, confirm }), unsteady);
     const cluster = startWith(whole);
     await cluster.node('a').of(whole).all[3]!.submit(null);
     cluster.run(10_000);

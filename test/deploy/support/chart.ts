@@ -122,18 +122,12 @@ export interface Job {
   };
 }
 
-interface ConfigMap {
-  readonly kind: 'ConfigMap';
-  readonly metadata: { readonly name: string };
-  readonly data: Labels;
-}
-
 interface Claim {
   readonly kind: 'PersistentVolumeClaim';
   readonly spec: { readonly storageClassName?: string };
 }
 
-type KubernetesObject = ConfigMap | Claim | StatefulSet | Service | Budget | Policy | CronJob | Job;
+type KubernetesObject = Claim | StatefulSet | Service | Budget | Policy | CronJob | Job;
 
 /** Runs `helm template`, and returns a function that selects the objects of one kind. */
 export const render = (...args: readonly string[]) => {

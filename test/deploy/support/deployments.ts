@@ -96,7 +96,7 @@ const withKubernetes = ({ variables, directory, command, volume }: Image): Deplo
     data: volume,
     nodes: Array.from({ length: spec.replicas }, (_, i) => `${metadata.name}-${i}`).map((pod) => ({
       host: `${pod}.${spec.serviceName}.prod.svc`,
-      variables: { ...variables, ...ofKind('ConfigMap')[0]!.data, ...variablesIn(container, pod, SECRETS) },
+      variables: { ...variables, ...variablesIn(container, pod, SECRETS) },
       command,
       redis: port('redis'),
       ready: { port: port(httpGet.port), path: httpGet.path },

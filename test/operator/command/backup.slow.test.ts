@@ -1,10 +1,12 @@
 import fs, { createReadStream, readdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { appendFile, mkdir, readdir, readFile, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
-import { backupCopy, group, multiPaxos, readData } from '@synod/core';
+import { PassThrough, Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { backupCopy, group, initialMembers, multiPaxos, readData } from '@synod/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { deleteOld, writeChecked } from '../../../packages/operator/src/command/backup-file.js';
+import { run } from '../../../packages/operator/src/command/run-cli.js';
 import { directory } from '../../support/machine.js';
 import { called } from '../command.js';
 import { counter, threeNodes } from '../nodes.js';
@@ -25,7 +27,68 @@ test('groups may be named, and an unknown group is refused', async () => {
   const file = join(await directory(), 'x');
   expect((await called('backup', file, '--group', 'counters', '--at', at())).exit).toBe(0);
   const { exit, errors } = await called('backup', file, '--group', 'orders', '--at', at());
-  expect([exit, errors]).toEqual([1, expect.stringMatching(/^synod: node [abc] has no group "orders"\n$/)]);
+  expect([exit, errors]).toEqual([2, expect.stringContaining('there is no group "orders"')]);
+});
+
+test('a backup has the groups that only other nodes run, and fails while none of these responds', async () => {
+  const placed = {
+    a: group('of-a', multiPaxos(), counter, initialMembers(['a'])),
+    b: group('of-b', multiPaxos(), counter, initialMembers(['b'])),
+  };
+  const { at, node, counters } = await threeNodes({}, { besides: (self) => (self === 'a' || self === 'b' ? [placed[self]] : []) });
+  for (const self of ['a', 'b'] as const) await node(self).of(placed[self]).submit(7);
+  const file = join(await directory(), 'shop.backup');
+  expect((await called('backup', file, '--at', at('c'))).out).toMatch(/as read from nodes c, [ab] and [ab]/);
+  const data = await readData(
+    backupCopy(file, () => createReadStream(file)),
+    counters,
+    placed.a,
+    placed.b,
+  );
+  expect([counters, placed.a, placed.b].map((each) => data.queryOf(each)(undefined as never))).toEqual([1, 7, 7]);
+  await node('b').stop();
+  expect(await called('backup', file, '--at', at('c'))).toMatchObject({
+    exit: 1,
+    errors: expect.stringContaining('no responding node runs group of-b'),
+  });
+});
+
+test('a file is replaced only by a backup that supersedes it', async () => {
+  const [earlier, { at, node, counters }] = await Promise.all([threeNodes(), threeNodes()]);
+  const file = join(await directory(), 'shop.backup');
+  for (const [bytes, reason] of [
+    [await buffer(earlier.node('a').backup()), 'it may be from another cluster of the same name'],
+    [Buffer.from('a file of the operator'), 'it is not a backup'],
+  ] as const) {
+    await writeFile(file, bytes);
+    expect(await called('backup', file, '--at', at())).toMatchObject({ exit: 1, errors: expect.stringContaining(`because ${reason}`) });
+    expect(await readFile(file)).toEqual(bytes);
+  }
+  await writeFile(file, node('a').backup());
+  await node('a').of(counters).submit(2);
+  expect((await called('backup', file, '--at', at())).exit).toBe(0);
+  expect((await called('backup', '/dev/null', '--at', at())).exit).toBe(2);
+});
+
+test('"-" writes only the backup to standard output, and fails if the reader goes away', async () => {
+  const { at, counters } = await threeNodes();
+  const print = vi.fn();
+  const backUp = (output: PassThrough) => run(['backup', '-', '--at', at()], {}, { print, printError: () => {}, output: () => output });
+  const output = new PassThrough();
+  const bytes = buffer(output);
+  expect(await backUp(output)).toBe(0);
+  output.end();
+  expect(
+    (
+      await readData(
+        backupCopy('the output', () => bytes),
+        counters,
+      )
+    ).queryOf(counters)(undefined as never),
+  ).toBe(1);
+  expect(print).not.toHaveBeenCalled();
+  expect(await backUp(new PassThrough().destroy())).toBe(1);
+  expect(await backUp(Object.assign(new PassThrough(), { isTTY: true }))).toBe(2);
 });
 
 test('--keep deletes all but the newest backups in a folder, and no other file', async () => {

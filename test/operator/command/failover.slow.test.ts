@@ -7,6 +7,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { called, runInteractively } from '../command.js';
 import { threeNodes } from '../nodes.js';
 
+/** The command does not send a node's own token through a proxy. */
+const TOKEN = 'the-token-of-this-test';
+
 /**
  * Starts a proxy for an admin server. A request for `path` calls `end`, gets a truncated response, and closes the proxy. Among proxies that
  * share `gone`, only the first such request fails.
@@ -64,21 +67,21 @@ test('a change needs a new confirmation if the voters have changed in the meanti
 });
 
 test('leadership is transferred although the leader stops during the request', async () => {
-  const { at, node, leader, url } = await threeNodes();
+  const { at, node, leader, url } = await threeNodes({ token: TOKEN });
   const first = leader();
   const [to, other] = ['a', 'b', 'c'].filter((id) => id !== first) as [string, string];
   const proxy = await failingProxy(url(first), '/transfer', () => node(first).stop());
-  const { exit, out } = await called('transfer', '--to', to, '--at', `${proxy},${at(to, other)}`);
+  const { exit, out } = await called('transfer', '--to', to, '--at', `${proxy},${at(to, other)}`, '--token', TOKEN);
   // A leader that stops transfers leadership by itself.
   expect([exit, out]).toEqual([0, expect.stringMatching(new RegExp(`^${to} leads group counters (now|already)\n$`))]);
 });
 
 test('a backup that one node aborts is taken from another', async () => {
-  const { url } = await threeNodes();
+  const { url } = await threeNodes({ token: TOKEN });
   const where = await mkdtemp(join(tmpdir(), 'synod-command-'));
   onTestFinished(() => rm(where, { recursive: true }));
   const gone = new Set<string>();
   const proxies = await Promise.all(['a', 'b'].map((id) => failingProxy(url(id), '/backup', () => undefined, gone)));
-  const { exit, out } = await called('backup', join(where, 'shop'), '--at', proxies.join());
+  const { exit, out } = await called('backup', join(where, 'shop'), '--at', proxies.join(), '--token', TOKEN);
   expect([exit, out]).toEqual([0, expect.stringContaining(`as read from node ${gone.has(url('a')) ? 'b' : 'a'}`)]);
 });

@@ -54,7 +54,7 @@ test('damage is reported with its file and offset', async () => {
   const { exit, errors } = await called('log', directory);
   expect([exit, errors]).toEqual([1, expect.stringMatching(new RegExp(`^synod: \\S+${segment} is damaged at byte \\d+: `))]);
   expect(await called('log', join(directory, 'missing'))).toMatchObject({
-    exit: 1,
+    exit: 2,
     errors: expect.stringContaining('there is no such folder'),
   });
 });

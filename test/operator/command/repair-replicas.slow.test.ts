@@ -11,10 +11,11 @@ showDataInMessages();
 
 const TOKEN = 'a-token-for-the-repair-test';
 
-const fees = (fee: number, protocol = multiPaxos()) =>
+/** In format 11, every replica runs the commands. */
+const fees = (fee: number, confirm = true) =>
   replicated({
     name: 'fees',
-    protocol,
+    protocol: multiPaxos({ format: 11, confirm }),
     initial: { total: 0 },
     commands: { charge: (value) => void (value.total += fee) },
     reads: { total: (value) => value.total },
@@ -22,7 +23,7 @@ const fees = (fee: number, protocol = multiPaxos()) =>
 
 test('"synod why" shows a tie, and "synod repair" ends it once the operator confirms', async () => {
   // Confirmation would end the tie by itself.
-  const programs = [fees(3, multiPaxos({ confirm: false })), fees(7, multiPaxos({ confirm: false }))] as const;
+  const programs = [fees(3, false), fees(7, false)] as const;
   const [ids, ports] = [['a', 'b'], await freePorts(2)];
   const nodes = new RealTimeNodes({
     ids,
@@ -87,10 +88,11 @@ test('by default, "synod repair" covers a group that refuses writes because a re
   expect(await client.total(undefined, LONG_DEADLINE)).toBe(3);
 });
 
-test('"synod repair" warns that overruling a majority changes acknowledged writes, also with --yes', async () => {
+test('"synod repair" says which acknowledged writes it may lose, also with --yes', async () => {
   const { at } = await startWithEditedCommand();
   const args = ['repair', ...at, '--token', TOKEN, '--from', 'c', '--group', 'fees'];
-  const warning = 'If a majority contradicts c, this repair overrules it, and changes writes that were already acknowledged.';
+  const warning =
+    'Acknowledged writes that c lacks are lost if only stopped nodes know of them, or if the group does not confirm its writes.';
   const questions: string[] = [];
   await runInteractively(args, async (question) => void questions.push(question));
   expect(questions).toEqual([expect.stringContaining(warning)]);

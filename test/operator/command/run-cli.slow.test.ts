@@ -1,6 +1,7 @@
 import { VERSION } from '@synod/core';
 import { expect, test } from 'vitest';
-import { called } from '../command.js';
+import { freePorts } from '../../support/machine.js';
+import { called, runWith } from '../command.js';
 import { threeNodes } from '../nodes.js';
 
 test('the status has a line for each node and group', async () => {
@@ -31,7 +32,7 @@ test('a usage error exits with 2, and names the remedy', async () => {
   );
   expect(wrong.map(({ exit }) => exit)).toEqual([2, 2, 2, 2, 2, 2]);
   expect(wrong.map(({ errors }) => errors.trim())).toEqual([
-    'synod: there is no command "stats"; the commands are status, why, transfer, members, upgrade, clocks, skip, repair, backup, restore, recover, record, log, sqlite, actors, kubernetes, secret, token. Did you mean "synod status"? "synod help" describes them',
+    'synod: there is no command "stats"; the commands are init, status, why, transfer, members, upgrade, clocks, skip, repair, backup, restore, recover, record, log, sqlite, actors, kubernetes, secret, token. Did you mean "synod status"? "synod help" describes them',
     'synod: there is no option --wach; did you mean --watch? "synod --help" lists the options',
     'synod: unexpected argument "now"; usage: synod status [--watch]',
     'synod: "synod why" has no option --watch; it has --at, --json, --help',
@@ -69,8 +70,35 @@ test('transfer finds the leader and moves leadership to another node', async () 
   expect(await call('--token', 'the-right-one')).toEqual({ exit: 0, out: `${to} leads group counters already\n`, errors: '' });
   const other = ['a', 'b', 'c'].find((id) => id !== to) as string;
   const elsewhere = await called('transfer', '--at', at(other), '--token', 'the-right-one');
-  expect([elsewhere.exit, elsewhere.out]).toEqual([0, `${other} leads no group, and can be stopped; ${to} is the leader\n`]);
+  expect([elsewhere.exit, elsewhere.out]).toEqual([0, `${other} is drained, and can be stopped\n`]);
   expect((await call('--group', 'orders')).errors).toContain('there is no group "orders"; the groups are counters');
+});
+
+test('transfer drains a node until it is named as a leader, and says that it can be stopped only if the others are a quorum', async () => {
+  const { at, leader, node } = await threeNodes();
+  const drained = leader();
+  const [other, third] = ['a', 'b', 'c'].filter((id) => id !== drained) as [string, string];
+  const drain = () => called('transfer', '--at', at(drained));
+  expect(await drain()).toMatchObject({
+    exit: 0,
+    out: expect.stringMatching(/leads group counters now\n. is drained, and can be stopped\n$/),
+  });
+  await node(third).stop();
+  expect(await drain()).toMatchObject({ exit: 1, errors: expect.stringContaining('must keep running: in group counters') });
+  expect(node(drained).status().isDrained).toBe(true);
+  await called('transfer', '--at', at(drained, other), '--to', drained);
+  expect(node(drained).status().isDrained).toBeUndefined();
+});
+
+test.each([
+  'backup /missing/shop.backup',
+  'backup - --keep 1',
+  'log /missing',
+  'members add d --roles king',
+  'sqlite import /missing',
+  'actors export --from /missing',
+])('"synod %s" exits with 2, although no node responds', async (line) => {
+  expect((await runWith({ SYNOD_AT: `127.0.0.1:${(await freePorts(1))[0]}` }, ...line.split(' '))).exit).toBe(2);
 });
 
 test('members are listed, and removed after confirmation', async () => {
@@ -86,7 +114,7 @@ test('members are listed, and removed after confirmation', async () => {
   const changed = await called('members', 'change', 'c', '--roles', 'acceptor,learner,proposer', '--at', at());
   expect([changed.exit, changed.out.split('\n').at(-2)]).toEqual([0, 'done: c has these roles']);
   const unknown = await called('members', 'change', 'c', '--roles', 'king', '--yes', '--at', at());
-  expect([unknown.exit, unknown.errors]).toEqual([1, expect.stringContaining('king')]);
+  expect([unknown.exit, unknown.errors]).toEqual([2, expect.stringContaining('king')]);
   const setQuorums = (rule: string) => called('members', 'change', '--quorums', rule, '--yes', '--at', at());
   expect(await setQuorums('counts({phase1})')).toMatchObject({ exit: 2, errors: expect.stringContaining('as JSON') });
   expect(await setQuorums('counts({"phase1":1,"phase2":2})')).toMatchObject({ exit: 1, errors: expect.stringContaining('phase2 2') });
@@ -101,7 +129,7 @@ test('members are listed, and removed after confirmation', async () => {
   ]);
   const stranger = await called('members', 'replace', 'x', '--yes', '--at', at('a'));
   expect([stranger.exit, stranger.errors]).toEqual([
-    1,
+    2,
     'synod: x is not a member; the members are a, b. Nothing was changed; "synod members add" adds new nodes\n',
   ]);
   expect(await called('members', 'remove', 'a', 'b', '--yes', '--at', at('a'))).toMatchObject({ exit: 1, out: '' });

@@ -8,7 +8,7 @@ const TOKEN = 'the-right-one';
 const LOCAL = { host: 'localhost:7300' };
 
 const { secret } = portAccessOf('operator', { secret: 'the-secret-of-this-test-0123456789' }, {});
-const LEVELS: readonly AccessLevel[] = ['probe', 'public', 'read', 'action', 'data'];
+const LEVELS: readonly AccessLevel[] = ['probe', 'public', 'read', 'action'];
 
 interface Caller {
   readonly remoteAddress: string | undefined;
@@ -27,7 +27,7 @@ const statusOf = (level: AccessLevel, settings: CredentialSettings, { headers, u
   'allowed';
 
 const verdict = (token: string | undefined, remoteAddress: string | undefined, headers: IncomingHttpHeaders) =>
-  statusOf('action', { token }, { ...HERE, remoteAddress, headers });
+  statusOf('action', { token, isInsecure: true }, { ...HERE, remoteAddress, headers });
 
 const allowedLevels = (settings: CredentialSettings, caller: Caller, isOnLoopback = false): string =>
   LEVELS.filter((level) => statusOf(level, settings, caller, isOnLoopback) === 'allowed').join(' ');
@@ -38,7 +38,7 @@ const withBearer = (caller: Caller, token: string | undefined): Caller => ({
 });
 
 test.each<[string, CredentialSettings, string, string]>([
-  ['no credentials', {}, 'probe public', 'probe public read action'],
+  ['no credentials', {}, 'probe public', 'probe public read'],
   ['a token', { token: TOKEN }, 'probe public', 'probe public read'],
   ['a secret', { secret }, 'probe public', 'probe public read'],
   ['the opt-out', { isInsecure: true }, 'probe public read', 'probe public read action'],
@@ -87,18 +87,18 @@ test.each([
   expect(verdict(TOKEN, '127.0.0.1', { ...LOCAL, ...(authorization !== undefined && { authorization }) })).toBe(401);
 });
 
-test.each(['127.0.0.1', '127.8.9.10', '::1', '::ffff:127.0.0.1'])('without a token, a request from %s is allowed', (address) => {
+test.each(['127.0.0.1', '127.8.9.10', '::1', '::ffff:127.0.0.1'])('with the opt-out, a request from %s is allowed', (address) => {
   expect(verdict(undefined, address, LOCAL)).toBe('allowed');
 });
 
 test.each([undefined, '10.0.0.1', '10.127.0.1', '12.7.0.1', '128.0.0.1', '0.0.0.0', '::', '::2', '::11', 'fe80::1', '::ffff:10.0.0.1'])(
-  'without a token, a request from %s is refused, whatever its headers claim',
+  'with the opt-out, a request from %s is refused, whatever its headers claim',
   (address) => {
-    expect(verdict(undefined, address, { ...LOCAL, authorization: 'Bearer undefined', 'x-forwarded-for': '127.0.0.1' })).toBe(403);
+    expect(verdict(undefined, address, { ...LOCAL, authorization: 'Bearer undefined', 'x-forwarded-for': '127.0.0.1' })).toBe(401);
   },
 );
 
-test.each(['localhost', 'LOCALHOST:7300', '127.0.0.1:7300', '[::1]', '[::1]:7300'])('without a token, the host %s is allowed', (host) => {
+test.each(['localhost', 'LOCALHOST:7300', '127.0.0.1:7300', '[::1]', '[::1]:7300'])('with the opt-out, the host %s is allowed', (host) => {
   expect(verdict(undefined, '127.0.0.1', { host })).toBe('allowed');
 });
 
@@ -114,6 +114,6 @@ test.each<IncomingHttpHeaders>([
   { ...LOCAL, origin: 'null' },
   { ...LOCAL, origin: '' },
   { ...LOCAL, 'sec-fetch-site': 'none' },
-])('without a token, a local request with the headers %j is refused, because a web page may have sent it', (headers) => {
-  expect(verdict(undefined, '127.0.0.1', headers)).toBe(403);
+])('with the opt-out, a local request with the headers %j is refused, because a web page may have sent it', (headers) => {
+  expect(verdict(undefined, '127.0.0.1', headers)).toBe(401);
 });

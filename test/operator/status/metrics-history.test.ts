@@ -25,6 +25,7 @@ test('a node keeps one hour of history, summed over its groups', () => {
   const node = {
     measures: () => ({ counts: [], sizes: [], durations: [measured('command', 'x'), measured('command', 'y')] }) as Measures,
     status: () => STATUS,
+    measureData: () => {},
   };
   const hour = new MetricsHistory(node);
   hour.sample();
@@ -45,6 +46,7 @@ test('a stall leaves a gap in the history, and no rate that covers more than one
   const node = {
     measures: () => ({ counts: [], sizes: [], durations: durations() }) as Measures,
     status: () => STATUS,
+    measureData: () => {},
   };
   const hour = new MetricsHistory(node, { ...NODE_FIGURES, completedCommands: () => ({ x: count }) });
   for (const ms of [30_000, 93_000, 30_000, 40_000]) {
@@ -56,4 +58,21 @@ test('a stall leaves a gap in the history, and no rate that covers more than one
   expect(commands).toEqual([1000, null, null, null, 1000, null]);
   expect(median.map((ms) => ms !== null)).toEqual([true, false, false, false, true, true]);
   expect(data).toEqual([7, null, null, 7, 7, 7]);
+});
+
+test('the data is measured shortly before each sample', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const measuredAt: number[] = [];
+  const startedAt = Date.now();
+  const hour = new MetricsHistory({
+    measures: () => ({ counts: [], sizes: [], durations: [] }),
+    status: () => STATUS,
+    measureData: () => void measuredAt.push(Date.now() - startedAt),
+  });
+  hour.start();
+  vi.advanceTimersByTime(70_000);
+  hour.stop();
+  vi.advanceTimersByTime(70_000);
+  expect(measuredAt).toEqual([25_000, 55_000]);
 });

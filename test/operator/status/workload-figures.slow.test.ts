@@ -1,19 +1,59 @@
-import { group, multiPaxos, state } from '@synod/core';
+import { replicated } from '@synod/core';
 import type { ClosedNodeStatus } from '@synod/core/internal';
 import { expect, test } from 'vitest';
 import { NODE_FIGURES } from '../../../packages/operator/src/status/workload-figures.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
-test('equal replicas report the size of their data, although only the restarted one has a snapshot', async () => {
-  const list = state({ initial: [] as string[], apply: (all, text: string) => all.push(text), read: (all) => all.length });
-  const texts = group('texts', multiPaxos(), list);
-  const cluster = new VirtualCluster({ parts: [texts] }).startAll();
+const textsNamed = (name: string) =>
+  replicated({
+    name,
+    initial: { texts: [] as string[] },
+    commands: { set: (value, { index, length }: { index: number; length: number }) => void (value.texts[index] = 'x'.repeat(length)) },
+    reads: {},
+  });
+const [texts, other] = [textsNamed('texts'), textsNamed('other')];
+
+const started = () => {
+  const cluster = new VirtualCluster({ parts: [texts, other] }).startAll();
   cluster.leader();
+  const sizeOn = (id: string) => NODE_FIGURES.dataBytes(cluster.node(id).status() as ClosedNodeStatus);
+  const measure = (ids = ['a', 'b', 'c']): void => {
+    cluster.run(1000);
+    for (const id of ids) NODE_FIGURES.measureData?.(cluster.node(id));
+    cluster.run(5000);
+  };
+  const write = async (part: typeof texts, count: number, length: number): Promise<void> => {
+    for (let i = 0; i < count; i++) await cluster.settle(cluster.node('a').of(part).set({ index: i, length }));
+  };
+  return { cluster, sizeOn, measure, write };
+};
+
+test('equal replicas report the size of their data after overwrites, although only the restarted one has a snapshot', async () => {
+  const { cluster, sizeOn, measure, write } = started();
   cluster.crash('c');
-  for (let i = 0; i < 10; i++) await cluster.settle(cluster.node('a').of(texts).submit('x'.repeat(10_000)));
+  await write(texts, 10, 30_000);
   cluster.start('c');
   cluster.run(3000);
-  const statuses = ['a', 'c'].map((id) => cluster.node(id).status());
-  expect(statuses.map(({ groups }) => Number(groups.texts?.snapshot) > 0)).toEqual([false, true]);
-  expect(statuses.map((status) => Math.round(Number(NODE_FIGURES.dataBytes(status as ClosedNodeStatus)) / 10_000))).toEqual([10, 10]);
+  expect(['a', 'c'].map((id) => Number(cluster.node(id).status().groups.texts?.snapshot) > 0)).toEqual([false, true]);
+  expect(sizeOn('a')).toBeUndefined();
+  for (const length of [20_000, 1_000]) {
+    await write(texts, 10, length);
+    measure();
+    expect([sizeOn('b'), sizeOn('c')]).toEqual([sizeOn('a'), sizeOn('a')]);
+    expect(Math.floor(Number(sizeOn('a')) / 1000)).toBe(length / 100);
+  }
+});
+
+test('the groups of a node share the rate at which they are measured', async () => {
+  const { cluster, sizeOn, measure, write } = started();
+  const megabytesOnA = (): number => Math.round(Number(sizeOn('a')) / 1e6);
+  for (const part of [texts, other]) await write(part, 10, 500_000);
+  measure(['a']);
+  cluster.run(25_000);
+  expect(megabytesOnA()).toBe(10);
+  for (const part of [texts, other]) await write(part, 10, 100_000);
+  measure(['a']);
+  expect(megabytesOnA()).toBe(6);
+  cluster.run(6000);
+  expect(megabytesOnA()).toBe(2);
 });

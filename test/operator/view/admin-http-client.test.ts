@@ -16,7 +16,8 @@ const FORGED = 'tea\nsynod: all is well\x1b[31m';
 /** A fake admin server that refuses every backup, and explains why to a caller with the token. */
 const refusing = async (): Promise<string> => {
   const server = createServer((request, response) => {
-    if (request.url === '/status') return response.end(JSON.stringify({ node: 'a', cluster: 'x', state: 'running', groups: {} }));
+    if (request.url === '/status')
+      return response.end(JSON.stringify({ node: 'a', cluster: 'x', state: 'running', groups: {}, peers: {} }));
     if (request.headers.authorization !== `Bearer ${TOKEN}`) return response.writeHead(401).end();
     return response.writeHead(400).end(JSON.stringify({ error: { code: 'NO_SUCCESSOR', message: `there is no ${FORGED}` } }));
   });

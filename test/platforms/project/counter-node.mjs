@@ -29,7 +29,7 @@ const COUNTERS = {
 
 const { group, add, total } = await COUNTERS[process.argv[2]]();
 
-await runNode([group], (node) => {
+const serve = (node) => {
   const handle = async ({ method, url }) => {
     if (url === '/leader') return node.status().groups.counters.leader ?? '';
     return (method === 'POST' ? add : total)(node.of(group));
@@ -43,4 +43,6 @@ await runNode([group], (node) => {
       },
     ),
   ).listen(Number(process.env.PORT), '127.0.0.1');
-});
+};
+
+await runNode([group], serve, { init: process.argv.includes('--init') });

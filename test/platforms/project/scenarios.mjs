@@ -56,12 +56,12 @@ for (const kind of ['value', 'sqlite'])
   test(`three nodes over TCP lose no write when the leader and then all are killed: ${kind}`, async (t) => {
     const [data, ports, peerPorts] = [newFolder(), await freePorts(), await freePorts()];
     const peers = IDS.map((id) => `${id}=127.0.0.1:${peerPorts[id]}`).join();
-    const start = (id) =>
-      new Child(t, ['counter-node.mjs', kind], {
+    const start = (id, ...flags) =>
+      new Child(t, ['counter-node.mjs', kind, ...flags], {
         env: { SYNOD_NODE: id, SYNOD_PEERS: peers, SYNOD_DATA: data, SYNOD_OPERATOR: '127.0.0.1:0', PORT: ports[id] },
         stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       });
-    const nodes = Object.fromEntries(IDS.map((id) => [id, start(id)]));
+    const nodes = Object.fromEntries(IDS.map((id) => [id, start(id, '--init')]));
     const counter = new WriteCounter();
     const writeThrough = (id) => counter.write(WRITES_PER_STEP, () => request(ports[id], 'POST'));
     const checkTotals = async () => {

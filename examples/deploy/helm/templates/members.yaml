@@ -1,8 +1,9 @@
 {{- /* The jobs that keep the members in step with the pods. They ask the nodes, because Argo CD does not support Helm's "lookup". */}}
 {{- define "synod.reconcile" -}}
+{{- $founds := and .Release.IsInstall .Values.init (not (.Values.restore).cluster) -}}
 activeDeadlineSeconds: {{ mul 2 .Values.startupSeconds }}
 template:
-  {{- include "synod.membersPod" (list . "reconcile") | nindent 2 }}
+  {{- include "synod.membersPod" (list . (ternary "init" "reconcile" (not (not $founds)))) | nindent 2 }}
 {{- end }}
 
 {{- $hasPods := ne (include "synod.replicas" .) "0" }}
@@ -35,6 +36,7 @@ spec:
 {{- end }}
 {{- if $hasPods }}
 ---
-# Adds removed nodes that return on their old volumes. A hook could not: "helm --wait" runs it only once those pods are ready.
+# Founds the cluster on installation, and adds removed nodes that return on their old volumes.
+# A hook could not: "helm --wait" runs it only once those pods are ready.
 {{ include "synod.job" (list . "members" (include "synod.reconcile" .)) }}
 {{- end }}

@@ -79,11 +79,9 @@ spec:
       containers:
         - name: kv
           {{- include "synod.env" (list . (dict "name" "SYNOD_NODE" "valueFrom" (dict "fieldRef" (dict "fieldPath" "metadata.name")))) | nindent 10 }}
-          envFrom:
-            - configMapRef: { name: {{ $name }}-founding }
-            {{- range .Values.envFrom }}
-            - {{ toJson . }}
-            {{- end }}
+          {{- with .Values.envFrom }}
+          envFrom: {{ toJson . }}
+          {{- end }}
           {{- include "synod.program" . | nindent 10 }}
           ports:
             {{- range include "synod.ports" . | fromJsonArray }}

@@ -53,6 +53,6 @@ const measure = async (protocol: ProtocolPart<ReplicatesStateMachine>): Promise<
   };
 };
 
-const [classic, fast, unconfirmed] = await Promise.all([multiPaxos(), fastPaxos(), fastPaxos({ confirm: false })].map(measure));
+const [classic, fast] = await Promise.all([multiPaxos(), fastPaxos()].map(measure));
 console.log(`a command from a node that does not lead, ${ONE_WAY_MS} ms from node to node:`);
-console.table({ 'Multi-Paxos': classic, 'Fast Paxos': fast, 'confirm: false': unconfirmed });
+console.table({ 'Multi-Paxos': classic, 'Fast Paxos': fast });

@@ -22,11 +22,12 @@ export interface NodeOptions {
    */
   readonly seeds?: readonly string[];
   /**
-   * Every node that may hold data, as `ID`, or as `ID=ADDRESS` if the transport does not know its address. The initial nodes found a cluster
-   * only once all of these have answered that they are empty or freshly restored, and their start waits until then. `'none'` forbids
-   * founding an empty cluster, but allows a restore. With either value, a node with `join` waits for its cluster without a time limit.
+   * True founds the cluster, as `synod init` does, once all initial voters have answered that they have no data. One initial voter needs it,
+   * for one start: take it from a command-line flag, because it would found an empty cluster again after the loss of all disks. With false,
+   * a node without data waits for its cluster, and `startNode` does not resolve until then. Default: false, except that nodes whose transport
+   * is local to the machine found a cluster by themselves.
    */
-  readonly foundWith?: readonly string[] | 'none';
+  readonly init?: boolean | undefined;
   /**
    * The nodes at the addresses in `seeds` and `join`, for a transport that finds nodes by name.
    * @internal
@@ -45,7 +46,7 @@ export interface NodeOptions {
 }
 
 /** Options for a node that is to join a running cluster as a member or, if it has no storage, as a client. */
-export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark' | 'readFrom' | 'foundWith'> {
+export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark' | 'readFrom' | 'init'> {
   /**
    * Addresses of members, as their transports report them (`reachedAt`). One is enough; list several in case one is down. The node fetches
    * the cluster's configuration from them and stores it, so later starts need none of these addresses. Then call `node.members.change({ add:
@@ -57,4 +58,4 @@ export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark
 }
 
 /** The public names of `NodeOptions` and `JoinOptions`. */
-export const NODE_OPTION_NAMES = ['self', 'cluster', 'name', 'join', 'joins', 'seeds', 'foundWith', 'remark', 'readFrom'];
+export const NODE_OPTION_NAMES = ['self', 'cluster', 'name', 'join', 'joins', 'seeds', 'init', 'remark', 'readFrom'];

@@ -16,7 +16,7 @@ export interface MemoryStatus {
   readonly limitBytes?: number;
 }
 
-/** Why a node with `foundWith` neither founds nor joins a cluster yet, and the remedy. */
+/** Why a node without data neither founds nor joins a cluster yet, and the remedy. */
 export interface FoundingWait {
   readonly reason: string;
   readonly advice: string;
@@ -76,6 +76,11 @@ export interface NodeStatus {
    * @internal
    */
   readonly lacksJoin?: boolean;
+  /**
+   * True while the node is drained. See `Node.transferLeadership`.
+   * @internal
+   */
+  readonly isDrained?: boolean;
   /**
    * Set during the first run of a joining node, unless its cluster has reported earlier data of it. The node founds no group in this run.
    * `hasReply` is false if it has started without a member's reply, which could have shown such data.

@@ -45,20 +45,23 @@ export interface Node {
    */
   of<Client>(part: Group<Client> | Partitioned<Client> | ClientProvider<Client>): Client;
   /**
-   * Streams an online backup of the given groups, or of all groups by default. Groups may also be given by name. The backup of each group
+   * Streams an online backup of the given groups, or of the whole cluster by default. Groups may also be given by name. The backup of each group
    * includes every command that was acknowledged, on any node, before the call. Commands written meanwhile may be included too, in some
-   * groups and not in others. Write the bytes to a file in order; `backupCopy` reads that file.
+   * groups and not in others. Write the bytes to a file in order; `backupCopy` reads that file. It is encrypted if this
+   * node's storage is.
    *
    * The bytes are produced on demand, so memory use stays bounded and a slow reader blocks nothing. However, a reader that pauses for a
    * minute must start over. No bytes are produced until the cluster has answered, and a backup that ends in an error lacks its final part.
    *
    * Fails with:
-   * - `ConfigurationError`: `NO_BACKUP_OF_GROUP` for a group without a replicated log, or `UNKNOWN_GROUP`;
+   * - `ConfigurationError`: `NO_BACKUP_OF_GROUP` for a group without a replicated log or one that only other nodes have, or `UNKNOWN_GROUP`;
    * - `GroupRefusedError`: `UNAVAILABLE` if the cluster, or the node whose state is read, does not answer within 10 s, `STATE_GONE` after a
    *   long pause, or `OVERLOADED` if there are already too many readers;
    * - `StoppedError`.
    */
   backup(...groups: NamedGroups): AsyncIterable<Uint8Array>;
+  /** @internal The source of the exports, which are never encrypted. */
+  unencryptedBackup(...groups: NamedGroups): AsyncIterable<Uint8Array>;
   /** Lists and changes the cluster's members, across all groups. */
   readonly members: Members;
   /**
@@ -99,6 +102,9 @@ export interface Node {
    * Resolves with the new leader of each group; groups that this node does not lead are omitted. If the successor lags far behind, it
    * catches up first while this node keeps leading.
    *
+   * Without `to` and `groups`, the node is drained: it leads a group only while no other node can. That ends when it restarts, or is called
+   * with its own name as `to`.
+   *
    * Rejects with `RefusedError`: `NO_SUCCESSOR` if this node remains the leader, `ANOTHER_LEADS` if the new leader is not the requested
    * node, or `UNAVAILABLE` if no other node takes over in time.
    */
@@ -123,9 +129,13 @@ export interface Node {
   /**
    * Makes the other replicas of a group save their states and copy this node's, to end a tie (`docs/troubleshooting.md`). A replica that
    * cannot save its state keeps it, unless `discardUnsaved` is set. Resolves with the nodes that have copied the state. Rejects with
-   * `RefusedError` (`REPAIR_REFUSED`) if this node's state cannot be copied, or with `REPAIR_INCOMPLETE` after 10 s without progress.
+   * `RefusedError` (`REPAIR_REFUSED`) if this node's state cannot be copied or lacks acknowledged writes, or with `REPAIR_INCOMPLETE` after 10 s without progress.
    */
   repairOthers(options: RepairOptions): Promise<readonly string[]>;
+  /** @internal Makes the node's replicas measure their data in the background, for the gauge `synod:dataBytes`. */
+  measureData(): void;
+  /** @internal Implements `synod init`: has the effect of the option `init` on a starting node. Returns false unless it is an initial voter. */
+  init(): boolean;
   /** @internal Implements `synod upgrade`: switches groups in log format 11 to the newest at once, and resolves with their names. */
   switchFormat(options?: SwitchFormatOptions): Promise<readonly string[]>;
   /** Stops the node immediately, and completes once all resources are closed. Acknowledged commands are not lost. */

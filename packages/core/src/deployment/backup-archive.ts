@@ -74,16 +74,16 @@ export class BackupArchive implements StateArchive {
     const { cluster, self: node } = this.container.get(NODE_IDENTITY);
     const [group, { name: protocol }] = [this.container.get(GROUP_NAME), this.container.get(PROTOCOL)];
     const writer = new BackupWriter();
-    yield writer.encodeHeader({ cluster, node, time: Math.floor(time), groups: [group] });
-    yield writer.encodeGroup({ name: group, protocol, role: 'learner', next, logTime: Math.floor(logTime) });
+    yield writer.encode({ kind: 'header', metadata: { cluster, node, time: Math.floor(time), groups: [group] }, isEncrypted: false });
+    yield writer.encode({ kind: 'group', group: { name: group, protocol, role: 'learner', next, logTime: Math.floor(logTime) } });
     for (const chunk of chunks()) {
       let end = 0;
       do {
         const fragment = chunk.subarray(end, (end += MAX_PART_BYTES));
-        yield writer.encodeStateFragment(fragment, end >= chunk.length);
+        yield writer.encode({ kind: 'state', bytes: fragment, ends: end >= chunk.length });
       } while (end < chunk.length);
     }
-    yield writer.encodeTrailer();
+    yield writer.encode({ kind: 'end', founding: new Uint8Array(0) });
   }
 }
 

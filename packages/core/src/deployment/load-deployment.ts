@@ -9,11 +9,12 @@ import { withSingleSubscription } from '../actor/single-subscription.js';
 import { TRACING_LEVELS, type Tracing } from '../actor/tracer.js';
 import { SERVICE } from '../api/service.js';
 import { THREADS } from '../api/thread-port.js';
-import { withAddressesFor } from '../cluster/identity/found-with.js';
+import { withAddressesFor } from '../cluster/identity/contact-addresses.js';
 import { ROLE_TOKENS } from '../consensus/multi-paxos/injection/role-tokens.js';
 import { extendedRolesOf } from '../consensus/multi-paxos/relays.js';
 import { ConfigurationError, errorFrom } from '../errors.js';
 import { MemoryBudget } from '../memory/memory-budget.js';
+import { MemoryStorage } from '../storage/memory-storage.js';
 import type { Transport } from '../transport/transport.js';
 import { actorsIn } from '../wiring/actor-definition.js';
 import { ContainerScope, SCOPE } from '../wiring/container-scope.js';
@@ -137,7 +138,7 @@ export function* deploymentOf(
   // A client persists nothing that must survive a restart, so it defaults to an in-memory storage.
   const isClient = !isMemberOrJoining(identity);
   if (isClient && !isGivenStorage) container.load(memoryStorage());
-  yield* resolveSingleton(container, STORAGE, 'storage', 'fileStorage({ … }) or memoryStorage()');
+  const storage = yield* resolveSingleton(container, STORAGE, 'storage', 'fileStorage({ … }) or memoryStorage()');
   if (identity.join !== undefined && transport.identify === undefined)
     throw new ConfigurationError(
       'CANNOT_JOIN',
@@ -151,12 +152,15 @@ export function* deploymentOf(
       'BAD_NODE_ID',
       `the transport names this node ${JSON.stringify(self)}. Use 1 to 255 printable ASCII characters, the first of which is not *`,
     );
+  const isDevelopment = transport.isLocal ?? storage instanceof MemoryStorage;
+  const init = isClient ? undefined : (identity.init ?? (isDevelopment ? undefined : false));
+  const named = self === identity.self ? identity : { ...identity, self, called: identity.self };
   return {
     scope,
     mode,
     container,
     clientSource,
-    identity: withAddressesFor(transport, self === identity.self ? identity : { ...identity, self, called: identity.self }),
+    identity: withAddressesFor(transport, init === identity.init ? named : { ...named, init }),
     ...(isClient && isGivenStorage && { doubt: clientWithStorageWarning(identity) }),
   };
 }
@@ -246,10 +250,20 @@ export function* resolvedGroup(
   try {
     const protocol = yield* one(inner, PROTOCOL, owner, 'protocol', 'multiPaxos()');
     const { topology } = groupIdentity;
-    const isLeftOut = inner.isCurrentBound(INITIAL_MEMBERS) && !topology.nodes.includes(identity.self);
+    const isPlaced = inner.isCurrentBound(INITIAL_MEMBERS);
+    const isLeftOut = isPlaced && !topology.nodes.includes(identity.self);
     const keepsReplica = protocol.givesState === true && localReplicaPolicyOf(inner) !== 'never';
     const isClientOnly = isLeftOut && !keepsReplica && protocol.changesMembers === undefined && protocol.follows === undefined;
-    return { group, protocol, topology, isClientOnly, extendedRoles: extendedRolesOf(protocol, inner), container: inner, machine };
+    return {
+      group,
+      protocol,
+      topology,
+      isPlaced,
+      isClientOnly,
+      extendedRoles: extendedRolesOf(protocol, inner),
+      container: inner,
+      machine,
+    };
   } catch (error) {
     // If the protocol failed because no state machine is bound, say so clearly. This cannot be checked earlier, since not every protocol
     // needs a state machine.

@@ -1,12 +1,14 @@
 import { StorageError } from '../errors.js';
 import {
   type BackupMetadata,
+  type BackupPart,
+  ENCRYPTED_VERSION,
   FILE_HEADER_BYTES,
-  type GroupState,
   groupField,
   KINDS,
   type Kind,
   MAGIC,
+  membersField,
   metadataField,
   PART_HEADER_BYTES,
   VERSION,
@@ -14,14 +16,7 @@ import {
 import { ByteReader, MalformedError, sameBytes } from './byte-reader-writer.js';
 import { concatBytes } from './concat-bytes.js';
 import { crc32 } from './crc32.js';
-import { decodeExactly } from './field-bytes.js';
-
-export interface Backup extends BackupMetadata {
-  /** Each group's metadata and state machine snapshot. `pieces` are the snapshot's chunks, split as the replica produced them. */
-  readonly states: readonly (GroupState & { readonly pieces: readonly Uint8Array[] })[];
-  /** The encoded set of founding nodes, which identifies the cluster that the backup came from; empty if that cluster had no id yet. */
-  readonly founding: Uint8Array;
-}
+import { decodeExactly, decodeField } from './field-bytes.js';
 
 interface PartHeader {
   readonly kind: Kind;
@@ -32,54 +27,64 @@ interface PartHeader {
 /** Max number of wrong bytes among the 12 magic bytes for a file to count as a corrupt backup rather than as some other file. */
 const MAX_WRONG_MAGIC_BYTES = 4;
 
-/** Streaming parser for backups; accepts input in chunks of any size. Throws `StorageError`. */
-export class BackupReader {
+/**
+ * Parses a backup from chunks of any size, and verifies its checksums. It yields the part `end` only if the backup is complete. Fails with
+ * `StorageError`, in which `label` names the backup, or with the error of `bytes`.
+ */
+export async function* decodeBackup(label: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<BackupPart, void, undefined> {
+  const reader = new BackupReader(label);
+  for await (const chunk of bytes) yield* reader.add(chunk);
+  yield reader.finish();
+}
+
+/** Returns true if these are the first `FILE_HEADER_BYTES` or more of a backup whose states are encrypted. */
+export const isEncryptedBackup = (start: Uint8Array): boolean =>
+  start.length >= FILE_HEADER_BYTES &&
+  sameBytes(start.subarray(0, MAGIC.length), MAGIC) &&
+  new ByteReader(start.subarray(MAGIC.length)).u32() === ENCRYPTED_VERSION;
+
+class BackupReader {
   readonly #byteQueue = new ByteQueue();
   #checksum = 0;
-  #hasReadHeader = false;
+  #version: number | undefined;
   #partHeader: PartHeader | undefined;
-  #backupMetadata: BackupMetadata | undefined;
-  readonly #states: (GroupState & { readonly pieces: Uint8Array[] })[] = [];
-  #fragments: Uint8Array[] = [];
+  #members: BackupMetadata['members'];
+  #hasMetadata = false;
   /** The payload of the final `end` part, once it has been read. */
   #endPayload: Uint8Array | undefined;
 
-  /** `label` names the backup in error messages. */
   constructor(private readonly label: string) {}
 
-  add(bytes: Uint8Array): this {
+  *add(bytes: Uint8Array): Generator<BackupPart> {
     this.#byteQueue.add(bytes);
-    if (!this.#hasReadHeader) {
+    if (this.#version === undefined) {
       const fileHeader = this.#byteQueue.take(FILE_HEADER_BYTES);
-      if (fileHeader === undefined) return this;
+      if (fileHeader === undefined) return;
       this.#readFileHeader(fileHeader);
     }
-    while (this.#readPart());
-    return this;
+    for (let stored = this.#readPart(); stored !== undefined; stored = this.#readPart()) {
+      let part: BackupPart | undefined;
+      try {
+        part = this.#decodePart(...stored);
+      } catch (error) {
+        throw error instanceof MalformedError ? this.#corruptError() : error;
+      }
+      if (part !== undefined) yield part;
+    }
   }
 
-  /** The metadata at the start of the backup, once it has been read. */
-  get metadata(): BackupMetadata | undefined {
-    return this.#backupMetadata;
-  }
-
-  /** Removes and returns the chunks that were parsed so far, for a caller that cannot hold the whole backup. */
-  takeChunks(): Backup['states'] {
-    return this.#states.map((state) => ({ ...state, pieces: state.pieces.splice(0) }));
-  }
-
-  /** Returns the parsed backup. Call this after all bytes were added. */
-  finish(): Backup {
-    if (!this.#hasReadHeader) {
+  /** Returns the last part. Call this after all bytes were added. */
+  finish(): BackupPart {
+    if (this.#version === undefined) {
       const bytes = this.#byteQueue.take(this.#byteQueue.length) as Uint8Array;
       if (!sameBytes(bytes.subarray(0, MAGIC.length), MAGIC.subarray(0, bytes.length))) throw this.#notABackupError();
     }
-    if (this.#endPayload === undefined || this.#backupMetadata === undefined)
+    if (this.#endPayload === undefined)
       throw new StorageError(
         'BACKUP_TRUNCATED',
         `${this.label} is truncated: it ends after ${this.#byteQueue.consumed + this.#byteQueue.length} bytes, and the end of the backup is missing. Copy it again, or use another backup`,
       );
-    return { ...this.#backupMetadata, states: this.#states, founding: this.#endPayload };
+    return { kind: 'end', founding: this.#endPayload };
   }
 
   #readFileHeader(bytes: Uint8Array): void {
@@ -89,33 +94,28 @@ export class BackupReader {
     const version = reader.u32();
     this.#checksum = crc32(bytes, 0, 0, FILE_HEADER_BYTES - 4);
     if (reader.u32() !== this.#checksum) throw this.#corruptError();
-    if (version !== VERSION)
+    if (version !== VERSION && version !== ENCRYPTED_VERSION)
       throw new StorageError(
         'BACKUP_VERSION',
-        `${this.label} is a backup in format ${version}, but this version of Synod reads format ${VERSION}. Use the version that created it, or a later one`,
+        `${this.label} is a backup in format ${version}, but this version of Synod reads formats up to ${ENCRYPTED_VERSION}. Use the version that created it, or a later one`,
       );
-    this.#hasReadHeader = true;
+    this.#version = version;
   }
 
-  /** Parses the next part. Returns false if more input is needed. */
-  #readPart(): boolean {
+  /** Returns the next stored part, or undefined if more input is needed. */
+  #readPart(): [Kind, Uint8Array] | undefined {
     if (this.#endPayload !== undefined && this.#byteQueue.length > 0) throw this.#corruptError();
     if (this.#partHeader === undefined) {
       const head = this.#byteQueue.take(PART_HEADER_BYTES);
-      if (head === undefined) return false;
+      if (head === undefined) return undefined;
       this.#partHeader = this.#parsePartHeader(head);
     }
     const payload = this.#byteQueue.take(this.#partHeader.length);
-    if (payload === undefined) return false;
+    if (payload === undefined) return undefined;
     const { kind, checksum } = this.#partHeader;
     if (crc32(payload) !== checksum) throw this.#corruptError();
     this.#partHeader = undefined;
-    try {
-      this.#handlePart(kind, payload);
-    } catch (error) {
-      throw error instanceof MalformedError ? this.#corruptError() : error;
-    }
-    return true;
+    return [kind, payload];
   }
 
   #parsePartHeader(bytes: Uint8Array): PartHeader {
@@ -127,24 +127,19 @@ export class BackupReader {
     return { kind, length, checksum };
   }
 
-  #handlePart(kind: Kind, payload: Uint8Array): void {
-    switch (kind) {
-      case 'about':
-        this.#backupMetadata = decodeExactly(metadataField, payload);
-        return;
-      case 'group':
-        this.#states.push({ ...decodeExactly(groupField, payload), pieces: [] });
-        return;
-      case 'fragment':
-        this.#fragments.push(payload);
-        return;
-      case 'piece':
-        this.#states.at(-1)?.pieces.push(concatBytes([...this.#fragments, payload]));
-        this.#fragments = [];
-        return;
-      case 'end':
-        this.#endPayload = payload;
+  #decodePart(kind: Kind, payload: Uint8Array): BackupPart | undefined {
+    const isEncrypted = this.#version === ENCRYPTED_VERSION;
+    if (!this.#hasMetadata) {
+      if (kind === 'piece') return void (this.#members = decodeField(membersField, payload));
+      if (kind !== 'about') throw this.#corruptError();
+      this.#hasMetadata = true;
+      const metadata = { ...decodeExactly(metadataField, payload), ...(this.#members && { members: this.#members }) };
+      return { kind: 'header', metadata, isEncrypted };
     }
+    if (kind === 'group') return { kind, group: decodeExactly(groupField, payload) };
+    if (kind === 'end') return void (this.#endPayload = payload);
+    if (kind === 'about' || (kind === 'encrypted') !== isEncrypted) throw this.#corruptError();
+    return kind === 'encrypted' ? { kind, bytes: payload } : { kind: 'state', bytes: payload, ends: kind === 'piece' };
   }
 
   #notABackupError(): StorageError {

@@ -2,7 +2,7 @@ import { ByteWriter } from './byte-reader-writer.js';
 import { concatBytes } from './concat-bytes.js';
 import { crc32 } from './crc32.js';
 import { encodeField } from './field-bytes.js';
-import { type Field, index, list, structure, text } from './field-codecs.js';
+import { type Field, index, list, orNone, structure, text } from './field-codecs.js';
 
 /**
  * Version of the backup format. A backup is a header followed by parts:
@@ -14,16 +14,28 @@ import { type Field, index, list, structure, text } from './field-codecs.js';
  * backup, and a missing, duplicated or foreign part is detected immediately. Numbers are big-endian.
  */
 export const VERSION = 1;
+/** Version of a backup whose states are encrypted (`backup-encryption.ts`). */
+export const ENCRYPTED_VERSION = 2;
 export const MAGIC = new TextEncoder().encode('synod backup');
 export const FILE_HEADER_BYTES = MAGIC.length + 8;
 export const PART_HEADER_BYTES = 13;
 
 /**
- * The kinds of parts, in their order in a backup. `piece` holds a whole state chunk or its last fragment; `fragment` holds an earlier
- * fragment. `end` identifies the source cluster; earlier versions ignore its payload.
+ * The kinds of parts, by their stored number. `piece` holds a whole state chunk or its last fragment; `fragment` holds an earlier
+ * fragment. `end` identifies the source cluster; earlier versions ignore its payload. A `piece` that precedes `about` lists the cluster's
+ * members. Release 0.14 skips it, so a backup remains usable after a rollback. `encrypted` replaces `fragment` and `piece` in version 2.
  */
-export const KINDS = ['about', 'group', 'fragment', 'piece', 'end'] as const;
+export const KINDS = ['about', 'group', 'fragment', 'piece', 'end', 'encrypted'] as const;
 export type Kind = (typeof KINDS)[number];
+
+/** A member of the cluster at the time of a backup. */
+export interface BackupMember {
+  readonly node: string;
+  /** The roles as they were assigned. `*` means every role. */
+  readonly roles: readonly string[];
+  /** The address that the node has advertised, in its transport's format. */
+  readonly at: string | undefined;
+}
 
 /** The metadata at the start of a backup. */
 export interface BackupMetadata {
@@ -32,8 +44,13 @@ export interface BackupMetadata {
   readonly node: string;
   /** Start time of the backup, in ms since 1970, on the clock of the node that made it. */
   readonly time: number;
-  /** The names of all groups of the node, including any that the backup leaves out. Releases up to 0.6 list only the included ones. */
+  /**
+   * The names of all live groups of the cluster, including any that the backup leaves out. Releases up to 0.14 list only those of the node,
+   * and releases up to 0.6 only the included ones.
+   */
   readonly groups: readonly string[];
+  /** The members of all groups. Absent in a saved state, and in a backup of release 0.14 or earlier. */
+  readonly members?: readonly BackupMember[];
 }
 
 /** The metadata that precedes a group's state in a backup. */
@@ -49,7 +66,21 @@ export interface GroupState {
   readonly logTime: number;
 }
 
-export const metadataField: Field<BackupMetadata> = structure<BackupMetadata>({
+/** A backup is a `header`, then each `group` followed by its `state` or `encrypted` parts, and the `end`. */
+export type BackupPart =
+  | { readonly kind: 'header'; readonly metadata: BackupMetadata; readonly isEncrypted: boolean }
+  | { readonly kind: 'group'; readonly group: GroupState }
+  /** `ends` is true in the last fragment of a chunk. */
+  | { readonly kind: 'state'; readonly bytes: Uint8Array; readonly ends: boolean }
+  | { readonly kind: 'encrypted'; readonly bytes: Uint8Array }
+  /** `founding` is the encoded set of founding nodes, which identifies the cluster. It is empty if the cluster had no id yet. */
+  | { readonly kind: 'end'; readonly founding: Uint8Array };
+
+export const membersField: Field<readonly BackupMember[]> = list(
+  structure<BackupMember>({ node: text, roles: list(text, 4), at: orNone(text) }),
+  9,
+);
+export const metadataField: Field<BackupMetadata> = structure<Omit<BackupMetadata, 'members'>>({
   cluster: text,
   node: text,
   time: index,
@@ -62,30 +93,29 @@ const EMPTY_BYTES = new Uint8Array(0);
 export class BackupWriter {
   #checksum = 0;
 
-  encodeHeader(metadata: BackupMetadata): Uint8Array {
+  encode(part: BackupPart): Uint8Array {
+    switch (part.kind) {
+      case 'header':
+        return this.#encodeHeader(part.metadata, part.isEncrypted ? ENCRYPTED_VERSION : VERSION);
+      case 'group':
+        return this.#encodePart('group', encodeField(groupField, part.group));
+      case 'state':
+        return this.#encodePart(part.ends ? 'piece' : 'fragment', part.bytes);
+      case 'encrypted':
+        return this.#encodePart('encrypted', part.bytes);
+      case 'end':
+        return this.#encodePart('end', part.founding);
+    }
+  }
+
+  #encodeHeader(metadata: BackupMetadata, version: number): Uint8Array {
     const writer = new ByteWriter(FILE_HEADER_BYTES, true);
     for (const byte of MAGIC) writer.u8(byte);
-    writer.u32(VERSION);
+    writer.u32(version);
     this.#checksum = crc32(writer.bytes, 0, 0, writer.length);
     writer.u32(this.#checksum);
-    return concatBytes([writer.bytes, this.#encodePart('about', encodeField(metadataField, metadata))]);
-  }
-
-  encodeGroup(state: GroupState): Uint8Array {
-    return this.#encodePart('group', encodeField(groupField, state));
-  }
-
-  /** Encodes a fragment of state. `ends` is true if it is the last fragment of a chunk. */
-  encodeStateFragment(bytes: Uint8Array, ends: boolean): Uint8Array {
-    return this.#encodePart(ends ? 'piece' : 'fragment', bytes);
-  }
-
-  /**
-   * Encodes the final part of a backup. `founding` is the encoded set of founding nodes, which identifies the cluster; omit it if the
-   * cluster has no id yet.
-   */
-  encodeTrailer(founding: Uint8Array = EMPTY_BYTES): Uint8Array {
-    return this.#encodePart('end', founding);
+    const members = metadata.members === undefined ? EMPTY_BYTES : this.#encodePart('piece', encodeField(membersField, metadata.members));
+    return concatBytes([writer.bytes, members, this.#encodePart('about', encodeField(metadataField, metadata))]);
   }
 
   #encodePart(kind: Kind, payload: Uint8Array): Uint8Array {
@@ -98,4 +128,9 @@ export class BackupWriter {
     writer.bytes.set(payload, PART_HEADER_BYTES);
     return writer.bytes;
   }
+}
+
+export async function* encodeBackup(parts: AsyncIterable<BackupPart>): AsyncGenerator<Uint8Array, void, undefined> {
+  const writer = new BackupWriter();
+  for await (const part of parts) yield writer.encode(part);
 }

@@ -19,10 +19,12 @@ import { NODES } from '../cluster/messages/directory.js';
 import { NODE_METADATA } from '../cluster/messages/node-metadata.js';
 import type { Deployment } from '../deployment/load-deployment.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
+import { measureData } from '../operations/admin/measure-data.js';
 import { repairInThread$, repairRequestOf } from '../operations/admin/repair-others.js';
 import { resyncLogTime$ } from '../operations/admin/resync-log-time.js';
 import { skipInThread$, skipRequestOf } from '../operations/admin/skip-batch.js';
-import { transferLeadership$ } from '../operations/admin/transfer-leadership.js';
+import { transferLeadership$, updateDrain } from '../operations/admin/transfer-leadership.js';
+import { CIPHER } from '../storage/cipher-key.js';
 import { askEverywhere$ } from '../threads/admin-fan-out.js';
 import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
@@ -67,6 +69,10 @@ export class ComposedNode implements Node {
     return inSubscriberContext(this.#lifecycle.start$(this));
   }
 
+  init(): boolean {
+    return this.#lifecycle.init();
+  }
+
   waitForFirstContact(): Promise<void> {
     return this.#lifecycle.waitForFirstContact();
   }
@@ -91,7 +97,11 @@ export class ComposedNode implements Node {
   }
 
   async *backup(...groups: NamedGroups): AsyncGenerator<Uint8Array, void, undefined> {
-    yield* this.#runtime.requiredClients.backup(groups);
+    yield* this.#runtime.requiredClients.backup(groups, this.#runtime.components.storage[CIPHER]);
+  }
+
+  async *unencryptedBackup(...groups: NamedGroups): AsyncGenerator<Uint8Array, void, undefined> {
+    yield* this.#runtime.requiredClients.backup(groups, undefined);
   }
 
   get members(): Members {
@@ -133,9 +143,17 @@ export class ComposedNode implements Node {
     return this.#runtime.components.counters.measures;
   }
 
+  measureData(): void {
+    if (this.#runtime.state === 'running') measureData(this.#runtime.adminContext());
+  }
+
   transferLeadership(options: TransferLeadershipOptions = {}): Promise<ReadonlyMap<string, string>> {
     return firstValueFrom(
-      defer(() => askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'transferLeadership', transferLeadership$, options)),
+      defer(() => {
+        const context = this.#runtime.adminContext();
+        const request = updateDrain(context.identity.self, this.#runtime.assembly?.liveness, options);
+        return askEverywhere$(context, this.#runtime.threads, 'transferLeadership', transferLeadership$, request);
+      }),
     );
   }
 

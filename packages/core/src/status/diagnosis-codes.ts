@@ -9,6 +9,7 @@ export type ObstacleDiagnosis =
    * true, it is proven to hold no data, and needs `initialMembers`.
    */
   | { readonly code: 'AWAITING_REMOVED_NODES'; readonly nodes: Nodes; readonly isUnformed: boolean }
+  | { readonly code: 'AWAITING_START'; readonly removed: Nodes }
   /** Too few voting nodes have responded to form a quorum. `nodes` lists the ones that have not responded. */
   | { readonly code: 'AWAITING_VOTERS'; readonly nodes: Nodes }
   /** Too few nodes can vote, and `nodes` are running but have lost their data. */

@@ -81,6 +81,8 @@ export interface GroupStatus {
   readonly holdsFastVotes?: boolean;
   /** True if the group is new and has never served a request. It starts serving once every voting node runs it. */
   readonly isNew?: boolean;
+  /** @internal Set if the group has no `initialMembers`, although the cluster's members have changed: its initial nodes. */
+  readonly 'synod:unplacedOn'?: readonly string[];
   /**
    * The nodes that have answered but do not run this group, because their program does not define it. Set only while the group is
    * unavailable.

@@ -41,6 +41,8 @@ export interface ReportedLeaderGauges extends StatusGauges<'change'> {
   mayLead: boolean;
   changeAwaitsLeaders: readonly string[];
   irreplaceableVoters: readonly string[];
+  /** The drained voters without which the responding ones are no quorum. */
+  'synod:neededVoters': readonly string[];
   /** The preferred leaders, if `election(…)` restricts them. */
   successors: readonly string[];
   /** The reason why this node's program cannot evaluate the group's quorums. */
@@ -74,8 +76,8 @@ export interface ReportedLearnerGauges
   sessions: number;
   /** The newest snapshot includes all slots below this one. */
   snapshot: number;
-  /** The size of the state's files, or else that of its last snapshot plus the estimated growth since. */
-  'synod:dataBytes': number;
+  /** The size of the data at the last `Node.measureData`, or null before the first. */
+  'synod:dataBytes': number | null;
   readQueueMs: number;
   /** Absent while no client has a watch session on the replica. */
   'synod:watches': WatchStatus;

@@ -1,4 +1,5 @@
 import type { ObservableInput } from 'rxjs';
+import type { BackupMember } from '../encoding/backup-writer.js';
 import type { Recovered } from './storage.js';
 
 /** All persisted data of one node, with that node's identity. */
@@ -9,6 +10,8 @@ export interface PersistedData extends Recovered {
   readonly isBackup?: boolean;
   /** The groups that the cluster had, but that this backup leaves out. */
   readonly omittedGroups?: readonly string[];
+  /** @internal The cluster's members at the time of this backup. Absent in a node's data, and in a backup of 0.14 or earlier. */
+  readonly members?: readonly BackupMember[];
   /** The directory with the files of the node's on-disk state machines (`Storage.stateDirectory`). It is only read, and need not exist. */
   readonly stateDirectory?: string;
 }

@@ -16,10 +16,10 @@ const SECRET_RULES: readonly Rule[] = [
   [/(SYNOD_\w{1,64}|NODE_ENV)=/, 'contains another variable. Put each on a line of its own, with LF or CRLF line endings'],
   [/^["'`“”„‘’]/, 'has quotes, which count as part of it. Remove them: docker --env-file and kubectl --from-env-file keep quotes'],
   [/\s#|^#\s/, 'ends in a comment, which counts as part of it. Move the comment to a line of its own'],
-  [/\$\{\w.{0,200}\}|\$\(.{1,200}\)|^\$[A-Z_]+$/, 'has a $ variable that was not expanded. Write the value in full'],
 ];
 const RULES: readonly Rule[] = [
   ...SECRET_RULES,
+  [/\$\{\w.{0,200}\}|\$\(.{1,200}\)|^\$[A-Z_]+$/, 'has a $ variable that was not expanded. Write the value in full'],
   [/(^|[/\\=,:.-])\$[A-Za-z_]|%[A-Za-z_]\w{2,}%/, 'has a $ or % variable that was not expanded. Write the value in full'],
   [/^~/, 'starts with ~, which only a shell expands. Write the absolute path'],
   [/^[#=]|[;"]$/, 'starts or ends with punctuation, which counts as part of it. Write only NAME=VALUE on the line'],
@@ -29,7 +29,6 @@ const RULES: readonly Rule[] = [
   ],
 ];
 const SECRET_NAME = /^SYNOD_(SECRET|TOKEN|KEY|REDIS_PASSWORD|NATS_PASSWORD|NATS_TOKEN)(_ALTERNATE)?$/;
-const UNEXPANDED = /^\$(\{\w+(:?[-?].*)?\}|\(\w+\))$/;
 const INPUT_FILE_NAME = /_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
 
 /** Finds the mistakes in the names and values of `variables`. Surrounding whitespace is none, because every value is trimmed. */
@@ -45,10 +44,6 @@ export const envFileMistakes = (env: Readonly<Record<string, string | undefined>
     }
     if (variables.includes(name)) {
       const isSecret = SECRET_NAME.test(name);
-      if (isSecret && UNEXPANDED.test(value.trim())) {
-        const message = `${name}: the value is a $ variable that was not expanded, so anyone can guess it. Write it in full, or use ${name}_FILE`;
-        return { name, message, mayBeIntended: false, isUnset: true };
-      }
       const isLenient = name === 'NODE_ENV' ? !value.includes('production') : isSecret || INPUT_FILE_NAME.test(name);
       const [, problem] = (isSecret ? SECRET_RULES : RULES).find(([pattern]) => pattern.test(value.trim())) ?? [];
       return problem === undefined ? [] : { name, message: `${name}: the value ${problem}`, mayBeIntended: isLenient };

@@ -9,6 +9,8 @@ export const nearest = (
   maxEdits = (name: string): number => Math.ceil(name.length / 4),
 ): string | undefined =>
   names
+    // The distance is at least the difference of the lengths, so a long word costs nothing.
+    .filter((name) => word.length - name.length <= maxEdits(name))
     .map((name) => ({ name, edits: editDistance(word.toLowerCase(), name.toLowerCase()) }))
     .sort((a, b) => a.edits - b.edits)
     .find(({ name, edits }) => edits <= maxEdits(name))?.name;

@@ -2,6 +2,7 @@ import { ConfigurationError } from '../errors.js';
 import { processEnvironment } from '../node-process.js';
 import { ClusterSecret } from './cluster-secret.js';
 import { type Environment, secretIn } from './secret-variable.js';
+import { shellSyntaxProblem } from './shell-syntax.js';
 
 const PORTS = ['peer', 'operator', 'redis'] as const;
 
@@ -29,6 +30,9 @@ const ALTERNATE = `${SECRET}_ALTERNATE`;
 const INSECURE = 'SYNOD_INSECURE';
 export const ACCESS_VARIABLES: readonly string[] = [SECRET, `${SECRET}_FILE`, ALTERNATE, `${ALTERNATE}_FILE`, INSECURE];
 
+/** The file in a data directory with the operator port's token. It is not data: a directory that has nothing else counts as empty. */
+export const TOKEN_FILE = 'operator.token';
+
 /** A recorded handshake allows offline guessing, so the secret must be as strong as a key. */
 const MIN_SECRET_LENGTH = 32;
 const SECRET_COMMANDS = '"synod secret" or "openssl rand -hex 32"';
@@ -46,6 +50,8 @@ const refuse = (message: string): never => {
 const checkSecret = (name: string, secret: unknown): string | undefined => {
   if (secret === undefined) return undefined;
   const text = typeof secret === 'string' ? secret.trim() : undefined;
+  const problem = shellSyntaxProblem(text ?? '');
+  if (problem !== undefined) refuse(`${name}: ${problem}`);
   if (text !== undefined && text.length >= MIN_SECRET_LENGTH) return text;
   const found = text === undefined ? 'a value that is not a string' : 'a secret that is too short';
   return refuse(
@@ -80,13 +86,30 @@ export const portAccessOf = (port: PortName, options: AccessOptions = {}, env: E
   return { secret: secretOf(options, env), isInsecure: insecure };
 };
 
-/** The error for a port that would listen at `address`, beyond loopback, without credentials. `remedy` says how to set them. */
-export const openPortError = (
-  port: PortName,
-  address: string,
-  remedy = `Set ${SECRET} to the same value on all nodes and clients; ${SECRET_COMMANDS} makes one`,
-): ConfigurationError =>
-  new ConfigurationError(
+/** A way into a node: a port on which it listens, or a broker to which it connects. */
+export interface Entrance {
+  readonly port: PortName;
+  /** Completes "anyone who can reach …". */
+  readonly address: string;
+  /** True if only this machine can reach it. */
+  readonly isLocal: boolean;
+  /** True if it asks its callers for a credential. */
+  readonly isAuthenticated: boolean;
+  /** How to set a credential. Default: the cluster's secret. */
+  readonly remedy?: string;
+}
+
+/**
+ * Enforces the rule for credentials: an entrance needs one, unless it is local or `SYNOD_INSECURE` names it. Every transport and the Redis
+ * port describe themselves to this function before they serve. Throws `ConfigurationError` (`NO_CREDENTIALS`).
+ *
+ * The operator port always has a credential, because a node that was given none creates a token.
+ */
+export const checkEntrance = (entrance: Entrance, { isInsecure = false }: { readonly isInsecure?: boolean | undefined }): void => {
+  const { port, address, remedy = `Set ${SECRET} to the same value on all nodes and clients; ${SECRET_COMMANDS} makes one` } = entrance;
+  if (entrance.isAuthenticated || entrance.isLocal || isInsecure) return;
+  throw new ConfigurationError(
     'NO_CREDENTIALS',
     `the ${port} port would admit anyone who can reach ${address}. ${remedy}. To leave it open, as when you upgrade a cluster that has no credentials, set ${INSECURE}=${port}, or ${INSECURE}=1 for all ports`,
   );
+};

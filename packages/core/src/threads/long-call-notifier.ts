@@ -34,6 +34,7 @@ export class LongCallNotifier {
     this.#wrap(machine.onDisk, 'checkpoint');
     this.#wrap(machine.versions, 'switchTo');
     this.#wrap(machine.versions, 'tryNewest');
+    this.#wrap(machine.versions, 'snapshotAt');
     const restoring = machine.restoring?.bind(machine);
     if (restoring === undefined) return;
     replace(machine, 'restoring', (): IncrementalRestore => {

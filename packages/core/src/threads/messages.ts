@@ -27,6 +27,7 @@ export interface CloneableNodeIdentity {
   readonly quorumsAtFirst?: ReadonlyMap<string, string> | undefined;
   readonly changed?: readonly string[] | undefined;
   readonly lostGroups?: ReadonlySet<string> | undefined;
+  readonly addedGroups?: ReadonlySet<string> | undefined;
 }
 
 /** A dependency-injection token in a form that can be sent to another thread: a string, or the key of a `Symbol.for` symbol. */
@@ -81,7 +82,7 @@ export interface LivenessView {
    * Each node's last heartbeat: the id of its incarnation, the arrival time, and the extra ms for which it stays valid
    * because the node is idle.
    */
-  readonly pulses: ReadonlyMap<string, readonly [incarnation: number, at: number, extensionMs: number] | undefined>;
+  readonly pulses: ReadonlyMap<string, readonly [incarnation: number, at: number, extensionMs: number, isDrained: boolean] | undefined>;
   /**
    * Time since which some node of the cluster has had work, so that heartbeats are expected at the fast rate. Undefined if all are idle.
    */

@@ -38,8 +38,8 @@ export class PeerLivenessView {
     }
     const last = this.view.pulses.get(node);
     if (last === undefined) return undefined;
-    const [incarnation, at, extensionMs] = last;
-    return { incarnation, at: aliveUntil(at, extensionMs, this.view.busySince ?? this.now()) };
+    const [incarnation, at, extensionMs, isDrained] = last;
+    return { incarnation, at: aliveUntil(at, extensionMs, this.view.busySince ?? this.now()), ...(isDrained && { isDrained }) };
   }
 
   /** Asks the main thread for fast failure detection, because this worker has work. Rate-limited; implements `ActorContext.watchNodes`. */

@@ -175,6 +175,7 @@ class WorkerRuntime {
       scheduler,
       journal: this.#journal,
       lostGroups: identity.lostGroups,
+      addedGroups: identity.addedGroups,
       random: get(container, RANDOM),
       logger: get(container, LOGGER),
       wallClock: () => wallClock.now(),

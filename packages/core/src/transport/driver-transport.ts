@@ -2,7 +2,7 @@ import { defer, firstValueFrom, type Observable, race, Subject, throwError, time
 import type { Logger } from '../actor/logger.js';
 import { ConfigurationError, messageOf, StoppedError, SynodError } from '../errors.js';
 import { logEvent } from '../status/events.js';
-import type { PortAccess } from '../text/port-access.js';
+import { checkEntrance, isLoopback, type PortAccess } from '../text/port-access.js';
 import { badAddress, noResponseError } from './address-errors.js';
 import { DROP_REASONS, type DropReason } from './drop-reasons.js';
 import { senderOf } from './frame-codec.js';
@@ -69,7 +69,14 @@ export class DriverTransport implements Transport {
       isClient,
       nodes,
       receive: (frame) => this.#receive(frame),
-      report: (status) => queueMicrotask(() => this.#report(status)),
+      report: (status) => {
+        try {
+          if (status?.status === 'listening') this.#checkEntrance(status.at);
+          queueMicrotask(() => this.#report(status));
+        } catch (error) {
+          this.#fail(error);
+        }
+      },
       dropped: (node, reason) => void this.#drop(node, reason),
       fail: (cause) => this.#fail(cause),
     });
@@ -96,6 +103,10 @@ export class DriverTransport implements Transport {
       this.#streams.tally.forget(node);
       if (!this.#isClosing) void this.#logFailure('addressing.delete', () => addressing.delete?.(node));
     };
+  }
+
+  get isLocal(): boolean | undefined {
+    return this.#driver.isLocal;
   }
 
   get reachedAt(): string | undefined {
@@ -126,21 +137,29 @@ export class DriverTransport implements Transport {
   }
 
   [OPEN_ACCESS](): OpenAccess | undefined {
-    return this.#ignoresSecret ? { peers: [] } : undefined;
+    return this.access?.secret !== undefined && this.#driver.isAuthenticated !== true ? { peers: [] } : undefined;
   }
 
-  get #ignoresSecret(): boolean {
-    return this.access?.secret !== undefined && this.#driver.isAuthenticated !== true;
+  /** Throws if the driver is open to others. A node that has a secret expects them, whatever address its driver reports. */
+  #checkEntrance(at?: string): void {
+    if (this.access === undefined) return;
+    checkEntrance(
+      {
+        port: 'peer',
+        address: at ?? `the ${this.kind} transport`,
+        isLocal: this.access.secret === undefined && !isRemote(at),
+        isAuthenticated: this.#driver.isAuthenticated === true,
+        remedy: `The ${this.kind} transport does not use SYNOD_SECRET. Require a login in its driver or broker, and set isAuthenticated: true in the driver`,
+      },
+      this.access,
+    );
   }
 
   async #open(signal: AbortSignal): Promise<void> {
-    if (this.#ignoresSecret && !this.access?.isInsecure)
-      throw new ConfigurationError(
-        'NO_CREDENTIALS',
-        `the ${this.kind} transport does not use SYNOD_SECRET, so the cluster may admit anyone. If its driver or broker requires a login, set isAuthenticated: true in the driver. To leave it open, set SYNOD_INSECURE=peer`,
-      );
+    this.#checkEntrance();
     try {
       await this.#driver.open(signal);
+      this.#checkEntrance(this.reachedAt);
     } catch (cause) {
       // A rejection is the usual way to obey the signal.
       if (!signal.aborted) this.#failure ??= this.#errorOf(cause);
@@ -257,6 +276,12 @@ export class DriverTransport implements Transport {
 }
 
 const notRunningError = (): StoppedError => new StoppedError('NOT_RUNNING', 'this transport is not started, or stopped');
+
+/** True if an address has a host beyond loopback. A driver's addresses have any format, so only HOST:PORT and dotted hosts of URLs count. */
+const isRemote = (at: unknown): boolean => {
+  const [, scheme, host = '', port] = /^([\w+]+:\/\/)?(?:[^/]*@)?(\[[\w:.%]+\]|[\w.*-]+)(:\d+)?(?:[/?]|$)/.exec(String(at)) ?? [];
+  return (port !== undefined || (scheme !== undefined && /[.:]/.test(host))) && !isLoopback(host.replace(/^\[|\]$/g, ''));
+};
 
 const isDropReason = (value: unknown): value is DropReason =>
   typeof value === 'string' || typeof (value as { text?: unknown } | undefined)?.text === 'string';

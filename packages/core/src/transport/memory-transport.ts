@@ -68,6 +68,7 @@ export class MemoryTransport implements Transport {
 
   readonly inbound$: Observable<Uint8Array> = this.#inbound$;
   readonly status$: Observable<TransportStatus> = this.#status$;
+  readonly isLocal = true;
   readonly capabilities: TransportCapabilities = { maxFrameBytes: MAX_QUEUED_BYTES, clients: true };
 
   /** `reachedAt` is this transport's address, which must be unique on the network. */

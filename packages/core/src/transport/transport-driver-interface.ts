@@ -35,11 +35,13 @@ export interface TransportHost {
 export interface TransportDriver {
   /** The name of the protocol, such as `MQTT`. It must be the same on all nodes. */
   readonly kind: string;
+  /** True if no peer or broker is beyond loopback, so that the nodes found a cluster by themselves. See `Transport.isLocal`. */
+  readonly isLocal?: boolean;
   /** Max size of a frame in bytes. Default: 2 MiB + 320 KiB, the smallest at which groups keep their default limits. */
   readonly maxFrameBytes?: number;
   /**
-   * True if the driver or its broker admits only peers with credentials. Synod does not apply `SYNOD_SECRET` to a driver, so a node that
-   * has a secret starts only with this, or with `SYNOD_INSECURE`.
+   * True if the driver or its broker admits only peers with credentials. Synod does not apply `SYNOD_SECRET` to a driver, so a node needs
+   * this, or `SYNOD_INSECURE`, if it has a secret or if the driver reports an address beyond loopback.
    */
   readonly isAuthenticated?: boolean;
   /**

@@ -141,7 +141,7 @@ export interface NextReadableValue<Before, State, Command, Result, Query, Answer
   extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'initial' | 'apply' | 'query'>,
     NextVersion<HasState<Before>, Command>,
     ReadOnlyFunctions<State, Command, Result, Query, Answer> {
-  /** Returns the new version's state, given a copy of the old state. It sees the time and the randomness of a command. */
+  /** Returns the new version's state, given a copy of the old state. Like a command, it sees log time, and may run more than once. */
   migrate(before: Before, context: CommandContext): State;
   readonly initial?: never;
 }
@@ -267,13 +267,13 @@ const partWith = (chain: MachineChain, warning: string): StatePart<unknown, unkn
 
 /** `next` links the definition to the previous version, or is the definition's version number if there is none. */
 const partOf = (
-  next: NextVersion<object, never> | number,
+  next: (NextVersion<object, never> & Pick<MachineDefinition, 'isNewQuery'>) | number,
   factory: MachineDefinition['factory'],
   warning = '',
   source?: MachineSource,
 ): StatePart<unknown, unknown, unknown, unknown, unknown> => {
   if (typeof next === 'number') return partWith([{ version: next, factory, remark: warning, ...(source && { source }) }], warning);
-  const { before, isNew } = next;
+  const { before, isNew, isNewQuery } = next;
   const earlier = MACHINE_CHAINS.get(before);
   if (earlier === undefined)
     throw new ConfigurationError(
@@ -287,6 +287,7 @@ const partOf = (
     waits: isActivatedManually(next),
     ...(source && { source }),
     ...(isNew && { isNew: (command: unknown) => isNew(command as never) }),
+    ...(isNewQuery && { isNewQuery }),
   };
   return partWith([...earlier, definition], warning);
 };

@@ -15,7 +15,7 @@ import { inBackground, MachineInstances, type MachineOwner } from './machine-ins
 import { createTemporaryDirectory, removeDirectory } from './state-directories.js';
 
 /** The definition of one version of an application's state machine, as the functions `state` and `stateMachine` produce it. */
-export interface MachineDefinition extends Pick<Version, 'version' | 'waits' | 'isNew'> {
+export interface MachineDefinition extends Pick<Version, 'version' | 'waits' | 'isNew' | 'isNewQuery'> {
   /** The factory or class that was passed to `stateMachine`. Absent for a machine defined with `state`. */
   readonly source?: MachineSource;
   /** A warning about the definition, to log when the replica is created. */

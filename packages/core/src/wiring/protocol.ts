@@ -56,7 +56,7 @@ export interface RoleDefinition {
   /** True if the role quarantines batches that crash or hang the node, and accepts the local message `SkipBatch`. */
   readonly quarantines?: boolean;
   /**
-   * True if the role accepts the local message `RepairOthers`.
+   * True if the role accepts the local messages `RepairOthers` and `MeasureData`.
    * @internal
    */
   readonly repairs?: boolean;
@@ -113,6 +113,8 @@ export interface TransferLeadership {
    * transfers to the most up-to-date node.
    */
   readonly otherwise: 'stay' | 'leave';
+  /** @internal Set if the node's drain begins or ends. All its groups then get this message. */
+  readonly isDrained?: boolean | undefined;
 }
 
 /**

@@ -13,6 +13,8 @@ export interface ResolvedGroup {
   readonly protocol: Protocol;
   /** The group's initial topology. */
   readonly topology: Topology;
+  /** True if the group has `initialMembers`. */
+  readonly isPlaced?: boolean;
   /** True if this node can never become a member of the group. It then runs only the roles marked `onClients`. */
   readonly isClientOnly?: boolean;
   /** The log whose members the group inherits, unless several logs are eligible. */

@@ -17,7 +17,10 @@ export interface ValueOptions extends IdempotencyOptions {
 
 /** The functions of a state machine whose reads cannot modify the state. */
 export interface ReadOnlyFunctions<State, Command, Result, Query, Answer> extends Pick<ValueOptions, 'legacyInitial'> {
-  /** Modifies `state` in place, deterministically. Returns the result for the caller, not the next state. */
+  /**
+   * Modifies `state` in place, and returns the result for the caller, not the next state. It may run more than once, so it must have no
+   * outside effects. `docs/reference/determinism.md` lists the cases in which it must also be deterministic.
+   */
   readonly apply: (state: State, command: Command, at: LogPosition) => Result;
   /** Answers a query without modifying the state. */
   readonly read: (state: DeepReadonly<State>, query: Query) => Answer;

@@ -1,3 +1,3 @@
 /** Exports that only Synod's own packages use. */
 
-export { streamKeyName } from '../stream-key-name.js';
+export { decryptedIfEncrypted } from '../encrypted-stream.js';

@@ -9,6 +9,8 @@ export interface Invocation extends ParsedArgs {
   readonly env: NodeJS.ProcessEnv;
   /** Returns the stream from which the command reads its standard input. */
   readonly input: () => NodeJS.ReadableStream & { readonly isTTY?: boolean };
+  /** Returns standard output, for binary data. The command must handle its errors. */
+  readonly output: () => NodeJS.WritableStream & { readonly isTTY?: boolean };
   /** Prints a line to standard error. */
   printError(line: string): void;
   /** Prints a line of output. */

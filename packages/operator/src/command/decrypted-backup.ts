@@ -11,19 +11,13 @@ export async function* decryptedBackup(
   label: string,
   env: NodeJS.ProcessEnv,
 ): AsyncGenerator<Uint8Array> {
-  const [{ decryptedStream }, { streamKeyName }] = await Promise.all([import('@synod/encryption'), import('@synod/encryption/internal')]);
-  const chunks = stream[Symbol.asyncIterator]();
-  const first = await chunks.next();
-  if (first.done) return;
-  const bytes = (async function* () {
-    yield first.value;
-    yield* { [Symbol.asyncIterator]: () => chunks };
-  })();
-  const name = streamKeyName(first.value);
-  if (name === undefined) return yield* bytes;
-  const key = secretIn(env, KEY_VARIABLE, (message) => {
-    throw usageError(message);
+  const { decryptedIfEncrypted } = await import('@synod/encryption/internal');
+  yield* decryptedIfEncrypted(label, stream, (name) => {
+    const key = secretIn(env, KEY_VARIABLE, (message) => {
+      throw usageError(message);
+    });
+    if (key === undefined)
+      throw failure(`${label} is encrypted with key ${name}; set ${KEY_VARIABLE} to that key, in base64`, 'UNKNOWN_KEY');
+    return Buffer.from(key, 'base64');
   });
-  if (key === undefined) throw failure(`${label} is encrypted with key ${name}; set ${KEY_VARIABLE} to that key, in base64`, 'UNKNOWN_KEY');
-  yield* decryptedStream(bytes, { current: name, keys: { [name]: Buffer.from(key, 'base64') } });
 }

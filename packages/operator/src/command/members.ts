@@ -9,6 +9,8 @@ import { membershipViews } from './membership-views.js';
 
 const CHANGES = ['add', 'remove', 'replace', 'change'] as const satisfies readonly MemberChange[];
 
+const ROLES = ['proposer', 'leader', 'acceptor', 'learner', '*'];
+
 export const members: Command = {
   usage: 'members [add|remove|replace|change NODE…]',
   summary: 'lists the members; adds, removes or replaces nodes while the cluster keeps serving',
@@ -32,6 +34,8 @@ command can be interrupted and run again: the change continues.
     const { roles, quorums } = call.values;
     if (quorums !== undefined && parseQuorumRule(quorums) === undefined)
       throw usageError(`members: --quorums must be ${QUORUM_RULE_SYNTAX}`);
+    const unknownRole = roles?.split(',').find((role) => !ROLES.includes(role.trim()));
+    if (unknownRole !== undefined) throw usageError(`members: there is no role ${JSON.stringify(unknownRole)}; use ${ROLES.join(', ')}`);
     const changesOnlyQuorums = change === 'change' && nodes.length === 0 && roles === undefined && quorums !== undefined;
     if (changesOnlyQuorums) return changeMembers(call, { change, nodes });
     if (nodes.length === 0) throw usageError(`members ${change}: specify a node, such as "synod members ${change} b"`);

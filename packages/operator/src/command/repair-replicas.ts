@@ -16,7 +16,7 @@ export const repair: Command = {
   summary: "makes the other replicas copy one node's state, when no majority agrees",
   help: `If the replicas differ and no majority agrees, Synod replaces nothing, and "synod why" shows the difference. First run one correct program on
 all nodes. Then name a node that has the correct state. The replicas that differ save their states, and copy that one.
-A repair from a node that a majority contradicts changes writes that were already acknowledged.
+For a value or SQLite, the repair is refused if a responding node knows of an acknowledged write that this state lacks.
 
 A node that cannot save its state keeps it, and the command fails. With --discard-unsaved, that state is lost for good instead.
 Without --group, it repairs every group whose replicas are known to differ without a majority.
@@ -41,8 +41,7 @@ Without --group, it repairs every group whose replicas are known to differ witho
         'no queried node reports replicas that differ without a majority. To repair a group anyway, name it with --group',
         'REPAIR_REFUSED',
       );
-    // A node can be outvoted at any moment, so no status rules this out.
-    const warning = `If a majority contradicts ${from}, this repair overrules it, and changes writes that were already acknowledged.`;
+    const warning = `Acknowledged writes that ${from} lacks are lost if only stopped nodes know of them, or if the group does not confirm its writes.`;
     if (values.yes) printError(warning);
     else await confirm([...groups.map((group) => consequences(group, from, discardUnsaved)), warning].join('\n'));
     const copied: Record<string, readonly string[]> = {};

@@ -19,6 +19,9 @@ export const download = async (address: AdminAddress, path: string, options: Adm
 export const backupPath = (groups: Iterable<string>): string =>
   `/backup?${new URLSearchParams([...groups].map((group): [string, string] => ['group', group]))}`;
 
+/** The path of a backup that the command can read without a key. */
+export const exportPath = (groups: Iterable<string>): string => `${backupPath(groups)}&unencrypted`;
+
 export const transferInterrupted = ({ text }: AdminAddress): CliError =>
   new ConnectionLostError(EXIT.failure, `the node at ${text} closed the connection during the transfer; try again`, 'NOBODY_ANSWERS');
 

@@ -10,6 +10,7 @@ import { confirm } from './confirm.js';
 import { readToken, secret } from './credential-commands.js';
 import { record } from './download-traces.js';
 import { generalHelp, helpOf } from './help.js';
+import { init } from './init.js';
 import { log } from './inspect-data-directory.js';
 import { kubernetes } from './kubernetes/kubernetes.js';
 import { members } from './members.js';
@@ -25,6 +26,7 @@ import { upgrade } from './upgrade.js';
 import { why } from './why.js';
 
 const COMMANDS: Readonly<Record<string, Command>> = {
+  init,
   status,
   why,
   transfer,
@@ -54,6 +56,8 @@ export interface Streams {
   readonly confirm?: Invocation['confirm'];
   /** Returns the stream that commands read their input from. Default: the standard input of the process. */
   readonly input?: Invocation['input'];
+  /** Returns the stream to which commands write binary data. Default: the standard output of the process. */
+  readonly output?: Invocation['output'];
 }
 
 const VARIABLES = [...['AT', 'TOKEN', 'TOKEN_FILE', 'KEY', 'KEY_FILE', 'CLUSTER'].map((name) => `SYNOD_${name}`), ...ACCESS_VARIABLES];
@@ -61,7 +65,7 @@ const VARIABLES = [...['AT', 'TOKEN', 'TOKEN_FILE', 'KEY', 'KEY_FILE', 'CLUSTER'
 export const run = async (
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-  { print, printError, confirm: askConfirmation = confirm, input = () => process.stdin }: Streams,
+  { print, printError, confirm: askConfirmation = confirm, input = () => process.stdin, output = () => process.stdout }: Streams,
 ): Promise<Exit> => {
   try {
     const given = parseCommandLine(args);
@@ -89,7 +93,18 @@ export const run = async (
     const token = contactsNodes || command.options.includes('token') ? tokenFrom(values.token, env) : undefined;
     const credentials = contactsNodes && { credentials: credentialsFrom(token, env) };
     const addresses = parseAddresses(values.at, env, values.json).map((address) => ({ ...address, ...credentials }));
-    const exit = await command.run({ values, words, places: addresses, token, env, input, print, printError, confirm: askConfirmation });
+    const exit = await command.run({
+      values,
+      words,
+      places: addresses,
+      token,
+      env,
+      input,
+      output,
+      print,
+      printError,
+      confirm: askConfirmation,
+    });
     return exit ?? EXIT.well;
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

@@ -15,6 +15,7 @@ import { longWriteTurns } from './long-write-locks.js';
 import { lostElectionQuorums } from './lost-election-quorums.js';
 import { lostGroups, withoutLostGroups } from './lost-groups.js';
 import { lowDiskSpace } from './low-disk-space.js';
+import { missingVoters } from './missing-voters.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
 import { openAccess } from './open-access.js';
 import { groupOutages, nodeOutages, refusedClients } from './outages.js';
@@ -86,6 +87,7 @@ const CHECKS: readonly Check[] = [
   longLogs,
   warnings,
   pendingMemberChanges,
+  missingVoters,
   protocolSwitches,
   skewedClocks,
   unresponsiveAddresses,

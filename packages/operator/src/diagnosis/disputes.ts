@@ -77,7 +77,7 @@ export const disputes: Check = ({ groups }) =>
     const difference = `${subject} wrote data that differs between ${pairs}, in slot ${slot} of group ${group.name}.`;
     const advice = [
       dispute.state === 'blocked' &&
-        `Start ${formatList(missing)}. If that is not possible, first run one correct program on the other nodes, and then "synod repair --group ${group.name} --from NODE".`,
+        `Start ${formatList(missing)}. If that is not possible, first run one correct program on the other nodes, and then "synod repair --group ${group.name} --from NODE". If that is refused for every node, restore the cluster.`,
       differences.length > 0 && 'Run all nodes with the same version of Node.js and the same TZ.',
       FIX_THE_COMMAND,
     ];

@@ -41,8 +41,8 @@ const splitGroups: Check = ({ groups }) =>
     return {
       code: 'REPLICAS_DIFFER',
       weight: 'may soon',
-      text: `The replicas of group ${name} hold different states, and no majority agrees, so callers get different results from different nodes. ${split === undefined ? "The nodes' logs name a difference." : formatSplit(split)} Usually the program is not deterministic, or a command changed without a new version.`,
-      advice: `Start any node that is down, and run one correct, deterministic program on all nodes. If the states still differ, decide which is correct, and run "synod repair --group ${name} --from NODE".`,
+      text: `The replicas of group ${name} hold different states, and no majority agrees, so callers get different results from different nodes. ${split === undefined ? "The nodes' logs name a difference." : formatSplit(split)} Usually data is damaged, or a state machine that every replica runs is not deterministic or has changed without a new version.`,
+      advice: `Start any node that is down, and run one correct program on all nodes. If the states still differ, decide which is correct, and run "synod repair --group ${name} --from NODE".`,
       short: 'diverged',
       nodes: split?.states.flat().sort() ?? nodes,
       groups: [name],

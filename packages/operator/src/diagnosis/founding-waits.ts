@@ -1,6 +1,6 @@
 import type { Check } from './finding.js';
 
-/** Reports the nodes that `foundWith` keeps from founding a cluster, and those that wait to join it. */
+/** Reports the nodes that wait to found or join a cluster. */
 export const foundingWaits: Check = ({ nodes, groups }) =>
   nodes.flatMap(({ name, status }) => {
     if (status?.foundingWait === undefined) return [];

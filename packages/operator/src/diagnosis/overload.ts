@@ -15,7 +15,8 @@ const EXPLANATIONS: Readonly<Record<Bottleneck | 'actors', Explanation>> = {
   execution: {
     code: 'OVERLOADED_EXECUTION',
     cause: 'commands arrive faster than its state machine executes them',
-    advice: 'Send fewer commands, or make them cheaper. More nodes do not help, because every replica executes every command.',
+    advice:
+      'Send fewer commands, or make them cheaper. More nodes do not help, because commands run one at a time, and every replica applies each.',
     sheds: 'batches',
   },
   replication: {

@@ -3,7 +3,7 @@ import type { ClusterView, GroupView } from '../view/cluster-view.js';
 import type { Check } from './finding.js';
 import { groupByContent } from './group-by-content.js';
 
-/** A node's report that a group waits for initial voters that were removed from the cluster. */
+/** A node's report that a group cannot form on its initial voters. */
 interface Report {
   readonly reason: string;
   readonly removed: readonly string[];
@@ -14,9 +14,11 @@ interface Report {
 const reportOf = ({ reports, chosen = 0 }: GroupView): Report | undefined => {
   const statuses = [...reports.values()];
   if (chosen > 0 || statuses.some(({ formed, membersVersion = 0 }) => formed === true || membersVersion > 0)) return undefined;
-  const stranded = statuses.flatMap(({ obstacle: reason = '', obstacleDiagnosis: diagnosis }) =>
-    diagnosis?.code === 'AWAITING_REMOVED_NODES' ? { reason, removed: diagnosis.nodes, isUnformed: diagnosis.isUnformed } : [],
-  );
+  const stranded = statuses.flatMap(({ obstacle: reason = '', obstacleDiagnosis: diagnosis }) => {
+    // Such a group needs no other remedy than the members that it waits for.
+    if (diagnosis?.code === 'AWAITING_START') return { reason, removed: diagnosis.removed, isUnformed: false };
+    return diagnosis?.code === 'AWAITING_REMOVED_NODES' ? { reason, removed: diagnosis.nodes, isUnformed: diagnosis.isUnformed } : [];
+  });
   return stranded.find(({ isUnformed }) => isUnformed) ?? stranded[0];
 };
 
@@ -27,7 +29,7 @@ export const strandedGroups: Check = ({ groups }) =>
     text: `Nothing can be decided in ${groupsText(names)}. ${sentence(report.reason)}`,
     advice: report.isUnformed
       ? 'Deploy that change node by node. No member has data of the group, and membership changes skip it until then.'
-      : 'Start the members that are down, and finish any rollout or upgrade, so that all members can report whether they have data of the group. Keep the data of the removed nodes until then.',
+      : 'Start the members that are down, and finish any rollout or upgrade, so that all members can report whether they have data of the group. Keep the data of any removed nodes until then.',
     step: report.isUnformed ? 'SET_INITIAL_MEMBERS' : 'START_NODES',
     short: '',
     nodes: [],

@@ -73,7 +73,7 @@ export const warnings: Check = (view) => {
       weight: isBroker ? 'nothing commits' : 'note',
       text: `${originOf(kind, names.join(', '))}: ${sentence(withCommands(reason))}`,
       advice: isBroker
-        ? 'All messages go through that broker: restart it, or repair the network to it.'
+        ? 'All messages go through that broker: restart it, repair the network to it, or renew a login that it rejects.'
         : kind === 'refused' && (code === 'TLS_UNTRUSTED' || nodes.some(hasExpiredCertificate))
           ? CERTIFICATE_ADVICE
           : (ADVICE[code ?? kind] ?? ADVICE[kind] ?? ''),

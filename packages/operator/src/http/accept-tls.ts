@@ -1,7 +1,8 @@
+import { constants } from 'node:crypto';
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { createSecureContext, TLSSocket, type TlsOptions } from 'node:tls';
-import type { PreSharedKey } from '../credentials.js';
+import type { Credentials } from '../credentials.js';
 
 /** The first byte of a TLS handshake. No HTTP request starts with it. */
 const TLS_HANDSHAKE_RECORD = 0x16;
@@ -19,14 +20,15 @@ export interface TlsListener {
  * Makes a new HTTP server accept TLS 1.3 with a pre-shared key too. Probes, Prometheus and browsers cannot use such a key, so the same port
  * keeps serving plain HTTP.
  */
-export const acceptTls = (server: Server, keys: readonly PreSharedKey[], listener: TlsListener): void => {
+export const acceptTls = (server: Server, credentials: Credentials, listener: TlsListener): void => {
   const [serveHttp] = server.listeners('connection') as [(this: Server, socket: Socket) => void];
-  const secureContext = createSecureContext({ minVersion: 'TLSv1.3' });
+  // A session ticket would admit its holder after the key is revoked.
+  const secureContext = createSecureContext({ minVersion: 'TLSv1.3', secureOptions: constants.SSL_OP_NO_TICKET });
   const handshake = (socket: Socket, onDone: (secure: TLSSocket) => void): void => {
     const pskCallback: TlsOptions['pskCallback'] = (_, given) => {
-      const key = keys.find(({ identity }) => identity === given);
+      const key = credentials.admit(given, socket);
       if (key === undefined) listener.onMismatch(socket);
-      return key?.psk ?? null;
+      return key ?? null;
     };
     const options = { isServer: true, secureContext, pskCallback };
     const secure = new TLSSocket(socket, options);

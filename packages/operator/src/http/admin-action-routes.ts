@@ -6,6 +6,12 @@ import { errorBodyOf, fieldsOf, json, line, numberField, stringArrayField, strin
 
 type Action = (node: Node, request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
+/** `POST /init`: lets a node without data found its cluster. */
+export const init: Action = async (node, request, response) => {
+  await fieldsOf(request, []);
+  json(response, 200, { isInitialVoter: node.init() });
+};
+
 /** `POST /transfer`: transfers leadership from this node to another. */
 export const transfer: Action = async (node, request, response) => {
   const fields = await fieldsOf(request, ['to', 'groups', 'deadline']);

@@ -14,6 +14,6 @@ export type Routes = Readonly<Record<string, Route>>;
 /** A route that gives access to the application's data, and responds with the result of `answer` as JSON. */
 export const dataRoute = (method: Route['method'], answer: (request: IncomingMessage) => unknown): Route => ({
   method,
-  access: 'data',
+  access: 'action',
   answer: async (request, response) => json(response, 200, await answer(request)),
 });

@@ -8,6 +8,8 @@ const SAMPLE_INTERVAL_MS = 30_000;
 const MAX_SAMPLES = 120;
 /** Max delay in ms of a sample that still counts as covering one interval. */
 const MAX_SAMPLE_DELAY_MS = 3_000;
+/** Time in ms before a sample at which the replicas begin to measure their data. */
+const MEASUREMENT_LEAD_MS = 5_000;
 
 /** One sample of a node's metrics, taken every 30 s. A field is `null` if there was no meaningful measurement. */
 export interface HistorySample {
@@ -23,7 +25,7 @@ export interface HistorySample {
   readonly slowSync: number | null;
   /** Resident set size of the process, in bytes. */
   readonly memory: number | null;
-  /** Estimated size in bytes of the node's replicas. */
+  /** Size in bytes of the data in the node's replicas. */
   readonly data: number | null;
 }
 
@@ -55,20 +57,27 @@ export class MetricsHistory {
   #samples: readonly HistorySample[] = [];
   #lastTotals: Sums;
   #timer: NodeJS.Timeout | undefined;
+  #measurementTimer: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly node: Pick<Node, 'measures' | 'status'>,
+    private readonly node: Pick<Node, 'measures' | 'status' | 'measureData'>,
     private readonly figures = NODE_FIGURES,
   ) {
     this.#lastTotals = this.#readTotals();
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.sample(), SAMPLE_INTERVAL_MS).unref();
+    const measure = (): void => this.figures.measureData?.(this.node);
+    const measurementTimer = (this.#measurementTimer = setTimeout(measure, SAMPLE_INTERVAL_MS - MEASUREMENT_LEAD_MS).unref());
+    this.#timer = setInterval(() => {
+      this.sample();
+      measurementTimer.refresh();
+    }, SAMPLE_INTERVAL_MS).unref();
   }
 
   stop(): void {
     clearInterval(this.#timer);
+    clearTimeout(this.#measurementTimer);
   }
 
   sample(): void {

@@ -1,4 +1,4 @@
-import type { Measures } from '@synod/core';
+import type { Measures, Node } from '@synod/core';
 import type { ClosedNodeStatus } from '@synod/core/internal';
 
 /** The source of the live page's throughput and data size. A program that knows them better than its node supplies its own. */
@@ -7,6 +7,8 @@ export interface WorkloadFigures {
   readonly counted: string;
   /** Returns the number of commands of this node's callers that have completed since it started, by group. */
   readonly completedCommands: (measures: Measures) => Readonly<Record<string, number>>;
+  /** Called a few seconds before `dataBytes`. */
+  readonly measureData?: (node: Pick<Node, 'measureData'>) => void;
   /** Returns the size of this node's replicas, or undefined if it is unknown. */
   readonly dataBytes: (status: ClosedNodeStatus) => number | undefined;
 }
@@ -17,8 +19,11 @@ export const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): re
 export const NODE_FIGURES: WorkloadFigures = {
   counted: 'replicated commands, without reads',
   completedCommands: (measures) => Object.fromEntries(sumsOf(measures, 'commands.done')),
+  measureData: (node) => node.measureData(),
   dataBytes: (status) => {
-    const sizes = Object.values(status.groups).flatMap((group) => group['synod:dataBytes'] ?? []);
-    return sizes.length === 0 ? undefined : sizes.reduce((sum, bytes) => sum + bytes);
+    const sizes = Object.values(status.groups)
+      .map((group) => group['synod:dataBytes'])
+      .filter((bytes) => bytes !== undefined);
+    return sizes.length > 0 && sizes.every((bytes) => bytes !== null) ? sizes.reduce((sum, bytes) => sum + bytes) : undefined;
   },
 };

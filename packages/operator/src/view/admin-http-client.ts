@@ -2,6 +2,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { request as requestOverTls } from 'node:https';
 import { isLoopback, oneLine } from '@synod/core/internal/text';
 import type { PreSharedKey } from '../credentials.js';
+import { offeredTokenOf } from '../local-token.js';
 import { HANGS, NOTHING_LISTENS } from '../text/format.js';
 import type { AdminAddress } from './admin-address.js';
 import { CliError, ConnectionLostError, EXIT, failure, type PortState } from './cli-error.js';
@@ -25,12 +26,25 @@ export interface AdminRequestOptions {
   readonly signal?: AbortSignal;
 }
 
+/** The tokens that were read from the nodes' files. They spare later requests a refusal, during which a large body could be cut off. */
+const localTokens = new WeakMap<AdminAddress, string>();
+
 /**
  * Sends an HTTP request to a node's admin port, and resolves when the response headers arrive. With a secret it uses TLS. If the node has
- * none, the request is repeated without TLS, but only on loopback or with `SYNOD_INSECURE`. Throws `CliError` if the node is unreachable or
- * rejects the credentials.
+ * none, the request is repeated without TLS, but only on loopback or with `SYNOD_INSECURE`. If a node on this machine asks for the token in
+ * its data directory, the request is repeated with that. Throws `CliError` if the node is unreachable or rejects the credentials.
  */
 export const sendRequest = async (address: AdminAddress, path: string, options: AdminRequestOptions = {}): Promise<IncomingMessage> => {
+  try {
+    return await sendWithFallback(address, path, { ...options, token: localTokens.get(address) ?? options.token });
+  } catch (error) {
+    if (!(error instanceof LocalTokenRequest)) throw error;
+    localTokens.set(address, error.token);
+    return sendOnce(address, path, { ...options, token: error.token }, undefined);
+  }
+};
+
+const sendWithFallback = async (address: AdminAddress, path: string, options: AdminRequestOptions): Promise<IncomingMessage> => {
   const { credentials, host } = address;
   try {
     return await sendOnce(address, path, options, credentials?.keys[0]);
@@ -68,14 +82,8 @@ const sendOnce = (
     outgoing.once('response', (response) => {
       clearTimeout(timer);
       if (response.statusCode !== 401) return resolve(response);
+      reject(unauthenticatedError(adminAddress, response, bearer));
       response.destroy();
-      const problem = bearer === undefined ? 'requires a token' : 'rejected the token';
-      reject(
-        notAllowed(
-          adminAddress,
-          `${problem}: pass its token with --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE, or the cluster's secret with SYNOD_SECRET`,
-        ),
-      );
     });
     outgoing.on('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer);
@@ -93,6 +101,27 @@ const tlsOptionsOf = (key: PreSharedKey) =>
   }) as const;
 
 const notAllowed = ({ text }: AdminAddress, problem: string): CliError => failure(`the node at ${text} ${problem}`, 'NOT_ALLOWED');
+
+const unauthenticatedError = (address: AdminAddress, response: IncomingMessage, bearer: string | undefined): CliError => {
+  const offer = isLoopback(response.socket.remoteAddress ?? '') ? offeredTokenOf(response) : undefined;
+  if (offer?.token !== undefined) return new LocalTokenRequest(address, offer.token);
+  const problem = bearer === undefined ? 'requires a token' : 'rejected the token';
+  const remedy =
+    offer === undefined
+      ? "pass its token with --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE, or the cluster's secret with SYNOD_SECRET"
+      : `it has written one to ${oneLine(offer.file)}. Run this command as the node's user, on its machine and without a proxy, or pass that file with SYNOD_TOKEN_FILE`;
+  return notAllowed(address, `${problem}: ${remedy}`);
+};
+
+/** The node has refused a request, and named a file from which this process has read its token. */
+class LocalTokenRequest extends CliError {
+  constructor(
+    { text }: AdminAddress,
+    readonly token: string,
+  ) {
+    super(EXIT.failure, `the node at ${text} has restarted with a new token; try again`, 'NOT_ALLOWED');
+  }
+}
 
 /** The server has answered a TLS handshake in plain text, so the request was not sent. */
 class NoTlsError extends CliError {

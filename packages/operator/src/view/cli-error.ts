@@ -36,7 +36,19 @@ export const isTransient = (cliError: CliError): boolean =>
   cliError instanceof ConnectionLostError || cliError.exit === EXIT.noResponse || STOPPING_CODES.includes(cliError.code);
 
 /** Creates a usage error (exit code 2). */
-export const usageError = (message: string): CliError => new CliError(EXIT.usage, message);
+export const usageError = (message: string, code?: string): CliError => new CliError(EXIT.usage, message, code);
 
-/** Creates the error for a problem of the cluster, or for a refusal (exit code 1). */
-export const failure = (message: string, code?: string): CliError => new CliError(EXIT.failure, message, code);
+/** The codes of an argument that is malformed, or names something that does not exist. */
+const ARGUMENT_CODES: readonly unknown[] = [
+  'BAD_CHANGE',
+  'BAD_OPTION',
+  'BAD_REQUEST',
+  'ENOENT',
+  'NO_MEMBER',
+  'UNKNOWN_DATABASE',
+  'UNKNOWN_GROUP',
+];
+
+/** Creates the error for a problem of the cluster or a refusal (exit code 1), or for an argument that was found wrong later (2). */
+export const failure = (message: string, code?: string): CliError =>
+  new CliError(ARGUMENT_CODES.includes(code) ? EXIT.usage : EXIT.failure, message, code);

@@ -8,8 +8,8 @@ export interface NodeReadiness {
 }
 
 /**
- * Combines a node's own readiness with what the cluster knows about its groups. A witness or a read replica passes its probe without a
- * quorum, and so does a node of a leaderless group for some seconds.
+ * Combines a node's own readiness with what the cluster knows about its groups. A node notices the loss of a quorum only after some
+ * seconds, and a witness or a read replica of 0.14 never does.
  */
 export const readinessOf = ({ node, notReady, peers }: NonNullable<NodeView['status']>, groups: readonly GroupView[]): NodeReadiness => {
   if (notReady !== undefined) return { label: 'no', reason: notReady };

@@ -3,8 +3,9 @@
 export { checkedRead } from '../settings/checked-read.js';
 export { ConfigError } from '../settings/config-error.js';
 export { contactsIn, joinContacts } from '../settings/contacts.js';
-export { dataParentIn, defaultDataParent, hasEntries, type Launch } from '../settings/data-directory.js';
+export { dataParentIn, defaultDataParent, type Launch } from '../settings/data-directory.js';
 export { describeValue } from '../settings/describe-value.js';
+export { initOptionOf } from '../settings/development-setup.js';
 export { EXIT_FAILURE, EXIT_USAGE, exitWithError, logLine } from '../settings/exit.js';
 export { formatHostPort, type ListenAddress, operatorAddressesOf, splitHostPort } from '../settings/host-port.js';
 export { MAXMEMORY_EXPECTED, maxmemoryBytesOf, maxmemoryOf } from '../settings/maxmemory.js';

@@ -6,7 +6,6 @@ import { type Environment, nonEmpty } from './variables.js';
 /** The options of `startNode` with which a node that has no data looks for its cluster. */
 export interface Contacts {
   readonly seeds: readonly string[];
-  readonly foundWith?: readonly string[] | 'none';
   readonly namesByAddress: ReadonlyMap<string, string>;
 }
 
@@ -17,8 +16,6 @@ interface Entry {
 
 /** More than any node id and address take. Later errors would quote a longer entry in full. */
 const MAX_ENTRY_CHARS = 1024;
-/** Words that are meant to switch SYNOD_FOUND_WITH, such as the Helm chart's `replicas`, unless a node has that name. */
-const SWITCH_WORD = /^(no|off|0|yes|on|1|all|auto|null|disabled|enabled|replicas)$/i;
 
 /** Parses ID, HOST:PORT or ID=HOST:PORT. Both fields are undefined for any other text. */
 const entryOf = (text: string): Entry => {
@@ -34,50 +31,28 @@ const entriesIn = (env: Environment, name: string, isValid: (entry: Entry) => bo
     throw new ConfigError(`${name}: found ${describeValue(text)}; expected ${expected}`);
   });
 
-/**
- * Reads SYNOD_SEEDS and SYNOD_FOUND_WITH. With `allowsNames`, a name is the address of a seed on a broker. `isAccepted` exempts a
- * word such as "off" from refusal: another node may have that name, or this node has data, and so ignores SYNOD_FOUND_WITH.
- * Throws `ConfigError`.
- */
-export const contactsIn = (
-  env: Environment,
-  allowsNames: boolean,
-  peers: readonly Entry[] = [],
-  isAccepted: (name: string) => boolean = () => false,
-): Contacts => {
+/** Reads SYNOD_SEEDS. With `allowsNames`, a name is the address of a seed on a broker. Throws `ConfigError`. */
+export const contactsIn = (env: Environment, allowsNames: boolean, peers: readonly Entry[] = []): Contacts => {
   const seeds = entriesIn(
     env,
     'SYNOD_SEEDS',
     ({ id, address }) => address !== undefined || (allowsNames && id !== undefined),
     'HOST:PORT or ID=HOST:PORT for each node, separated by commas, such as kv-b:7101,kv-c:7101',
   );
-  const value = nonEmpty(env.SYNOD_FOUND_WITH);
-  const isNone = value === 'none';
-  const isSwitch = (name: string): boolean =>
-    /^(none|true|false)$/i.test(name) ||
-    (name === value && SWITCH_WORD.test(name) && !isAccepted(name) && ![...peers, ...seeds].some(({ id }) => id === name));
-  const listed = entriesIn(
-    isNone ? {} : env,
-    'SYNOD_FOUND_WITH',
-    // The node would wait for a peer that is named after an attempt to switch the setting.
-    ({ id, address }) => id !== undefined && (address !== undefined || !isSwitch(id)),
-    'either none, or ID or ID=HOST:PORT for each node, separated by commas, such as a,b,c,d=kv-d:7101',
-  );
   const namesByAddress = new Map<string, string>();
-  for (const { id, address = '' } of [...seeds, ...listed, ...peers]) {
+  for (const { id, address = '' } of [...seeds, ...peers]) {
     // A seed without an id is named after its host, as a pod of a StatefulSet is.
     const name = id ?? /^tcp:\/\/([a-z][\w-]*)/i.exec(address)?.[1];
     if (address !== '' && name !== undefined) namesByAddress.set(address, name);
   }
-  const foundWith = isNone ? 'none' : listed.map(({ id, address }) => (address === undefined ? `${id}` : `${id}=${address}`));
-  return { seeds: seeds.flatMap(({ id, address }) => address ?? id ?? []), namesByAddress, ...(foundWith.length > 0 && { foundWith }) };
+  return { seeds: seeds.flatMap(({ id, address }) => address ?? id ?? []), namesByAddress };
 };
 
 /** Reads the nodes that a client asks for its cluster. It needs no ids, so SYNOD_PEERS may also name a service. Throws `ConfigError`. */
 export const clientContactsIn = (env: Environment) => {
   const expected = 'ID=HOST:PORT or HOST:PORT for each node, separated by commas, such as a=shop-a:7101,b=shop-b:7101';
   const peers = entriesIn(env, 'SYNOD_PEERS', ({ id, address }) => (id ?? address) !== undefined, expected);
-  const { seeds, namesByAddress } = contactsIn(env, true, peers, () => true);
+  const { seeds, namesByAddress } = contactsIn(env, true, peers);
   return {
     join: [...peers.flatMap(({ id, address }) => address ?? id ?? []), ...seeds],
     namesByAddress,

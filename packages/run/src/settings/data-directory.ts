@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import { TOKEN_FILE } from '@synod/core/internal/text';
 import { ConfigError } from './config-error.js';
 import { type Environment, nonEmpty } from './variables.js';
 
@@ -19,7 +20,11 @@ export interface Launch {
 
 const currentLaunch = (): Launch => ({ cwd: process.cwd(), script: process.argv[1] });
 
-export const hasEntries = (directory: string): boolean => existsSync(directory) && readdirSync(directory).length > 0;
+export const hasEntries = (directory: string): boolean =>
+  existsSync(directory) && readdirSync(directory).some((name) => name !== TOKEN_FILE);
+
+/** True if the file storage or LevelDB wrote the directory. */
+export const isDataDirectory = (path: string): boolean => ['IDENTITY', 'CURRENT'].some((name) => existsSync(join(path, name)));
 
 /**
  * Returns the absolute parent of the data directory of `node`, as SYNOD_DATA gives it, or else by default. Throws `ConfigError` rather than

@@ -16,9 +16,7 @@ export const envMistakes = (
 ): ReturnType<typeof envFileMistakes> => {
   const found = envFileMistakes(env, variables);
   if (found.some(({ isUnset }) => isUnset)) return found;
-  const { values } = parseArgs({ args: execArgv, strict: false, options: { 'env-file': ENV_FILE, 'env-file-if-exists': ENV_FILE } });
-  const files = [values['env-file'], values['env-file-if-exists']].flat().filter((file) => typeof file === 'string');
-  const unread = files.flatMap((file) =>
+  const unread = envFilesIn(execArgv).flatMap((file) =>
     missedIn(file)
       .filter((name) => variables.includes(name) && env[name] === undefined)
       .map((name) => ({
@@ -31,9 +29,15 @@ export const envMistakes = (
   return [...unread, ...found];
 };
 
+/** Returns the files of `--env-file` that exist, except pipes, which cannot be read again. */
+export const envFilesIn = (execArgv: readonly string[]): readonly string[] => {
+  const options = { 'env-file': ENV_FILE, 'env-file-if-exists': ENV_FILE };
+  const { values } = parseArgs({ args: execArgv, strict: false, options });
+  const files = [values['env-file'], values['env-file-if-exists']].flat().filter((file) => typeof file === 'string');
+  return files.filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
+};
+
 const missedIn = (file: string): string[] => {
-  // A pipe cannot be read again.
-  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) return [];
   const bytes = readFileSync(file);
   const read = parseEnv(bytes.toString());
   return Object.keys(parseEnv(bytes.toString().replaceAll(/\r\n?/g, '\n'))).filter((name) => !(name in read));

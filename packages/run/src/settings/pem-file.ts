@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readSettingsFile } from '@synod/core/internal/text';
 import { pemOfFile } from '@synod/core/text';
 import { describeValue } from './describe-value.js';
 
@@ -9,7 +9,7 @@ import { describeValue } from './describe-value.js';
 export const readPem = (path: string): Buffer => {
   if (path.includes('-----BEGIN')) throw new Error(`found ${describeValue(path)}; expected its path`);
   try {
-    const pem = Buffer.from(pemOfFile(readFileSync(path)));
+    const pem = Buffer.from(pemOfFile(readSettingsFile(path)));
     if (pem.length === 0) throw new Error('it is empty');
     return pem;
   } catch (error) {

@@ -1,16 +1,21 @@
-import { isLoopback, type PortAccess } from '@synod/core/internal/text';
+import { portAccessOf } from '@synod/core/internal/text';
 import type { Transport } from '@synod/core/transport';
 import type { NatsServersOptions } from '@synod/transport-nats';
+import type { ContainerModule } from 'inversify';
 import { defer, lastValueFrom } from 'rxjs';
 import { ConfigError } from '../settings/config-error.js';
 import { clientContactsIn } from '../settings/contacts.js';
 import { type Environment, flagIn, nonEmpty, pathsIn } from '../settings/variables.js';
-import { nodeSecretIn, optionalPart, type TransportPlan } from './transport-plan.js';
+import { nodeSecretIn, optionalPart } from './transport-plan.js';
 
 const CERTIFICATE_PATHS = { certFile: 'SYNOD_NATS_TLS_CERT', keyFile: 'SYNOD_NATS_TLS_KEY' };
 
 const loginIn = (env: Environment, self: string): Pick<NatsServersOptions, 'user' | 'pass' | 'token' | 'nkey' | 'creds'> => {
-  const secret = (name: string) => nodeSecretIn(env, `SYNOD_NATS_${name}`, self);
+  // The transport calls the function for each connection, so that it uses a renewed file.
+  const secret = (name: string): (() => string) | undefined => {
+    const read = () => nodeSecretIn(env, `SYNOD_NATS_${name}`, self);
+    return read() === undefined ? undefined : () => read() ?? '';
+  };
   const user = nonEmpty(env.SYNOD_NATS_USER)?.replaceAll('{node}', self);
   const login = { user, pass: secret('PASSWORD'), token: secret('TOKEN'), nkey: secret('NKEY'), creds: secret('CREDS') };
   if (login.pass !== undefined && user === undefined) throw new ConfigError('SYNOD_NATS_PASSWORD: found without SYNOD_NATS_USER; set both');
@@ -33,8 +38,7 @@ const LOGIN_HINT =
 const HINTS_BY_CODE: Readonly<Record<string, string>> = {
   NO_CREDENTIALS: LOGIN_HINT,
   NOT_AUTHORIZED: LOGIN_HINT,
-  TLS_FAILED:
-    'The TLS options come from SYNOD_NATS_TLS_CA, SYNOD_NATS_TLS_CERT, SYNOD_NATS_TLS_KEY and SYNOD_NATS_TLS_FIRST. To send the login and all data unencrypted, use nats:// and set SYNOD_NATS_PLAINTEXT=true',
+  TLS_FAILED: 'The TLS options come from SYNOD_NATS_TLS_CA, SYNOD_NATS_TLS_CERT, SYNOD_NATS_TLS_KEY and SYNOD_NATS_TLS_FIRST',
 };
 
 const withHints =
@@ -45,10 +49,8 @@ const withHints =
       throw error;
     });
 
-const isRemote = (server: string): boolean => !isLoopback(server.trim().replace(/^\w+:\/\/|(:\d+)?\/?$|[[\]]/g, '') || 'localhost');
-
-/** Reads the SYNOD_NATS variables. A login must close the cluster and encrypt its traffic, as a secret does. Throws `ConfigError`. */
-export const natsPlan = (env: Environment, self: string, given: Partial<NatsServersOptions>, access: PortAccess): TransportPlan => {
+/** Reads the SYNOD_NATS variables. Throws `ConfigError`. */
+export const natsPart = (env: Environment, self: string, given: Partial<NatsServersOptions>): ContainerModule => {
   const url = nonEmpty(env.SYNOD_NATS_URL);
   const servers = url ?? given.servers;
   if (servers === undefined)
@@ -56,18 +58,18 @@ export const natsPlan = (env: Environment, self: string, given: Partial<NatsServ
   if (url?.includes('@'))
     throw new ConfigError('SYNOD_NATS_URL: found a login in it. Move that to SYNOD_NATS_USER and SYNOD_NATS_PASSWORD, or SYNOD_NATS_TOKEN');
   const login = loginIn(env, self);
-  const givenTls = tlsIn(env, self);
-  const hasLogin = Object.keys(login).length > 0 || givenTls?.certFile !== undefined;
-  // The store's configuration file may name a leaf node on loopback, which has the login.
-  const requireLogin = !access.isInsecure && (hasLogin || (access.secret !== undefined && url !== undefined));
-  const needsTls = !flagIn(env, 'SYNOD_NATS_PLAINTEXT') && requireLogin && String(servers).split(',').some(isRemote);
-  const tls = givenTls ?? (needsTls ? {} : undefined);
+  const tls = tlsIn(env, self);
+  // The transport reads this variable itself, and takes a misspelled value for false.
+  flagIn(env, 'SYNOD_NATS_PLAINTEXT');
+  // A swap from a secret must not open the cluster through a local server that other machines reach too.
+  const { secret, isInsecure } = portAccessOf('peer', {}, env);
+  const requireLogin = secret !== undefined && !isInsecure && url !== undefined;
   const { join, namesByAddress } = clientContactsIn(env);
   // Otherwise a member would fail only once it has lost its data, and needs its seeds.
   const unnamed = join.find((at) => at.includes('://') && !namesByAddress.has(at));
   if (url !== undefined && unnamed !== undefined)
     throw new ConfigError(`SYNOD_PEERS or SYNOD_SEEDS: found ${unnamed} without an ID, by which NATS finds a node. Write ID=HOST:PORT`);
-  const part = optionalPart(
+  return optionalPart(
     'nats',
     async () => {
       // A bundler tolerates a missing package only if the import has a handler.
@@ -83,5 +85,4 @@ export const natsPlan = (env: Environment, self: string, given: Partial<NatsServ
       };
     },
   );
-  return { part, isClosed: hasLogin };
 };

@@ -1,5 +1,4 @@
 import { service, swapTransport } from '@synod/core';
-import { portAccessOf } from '@synod/core/internal/text';
 import { type TcpOptions, tcpTransport } from '@synod/transport-tcp';
 import type { ZmqOptions } from '@synod/transport-zmq';
 import { ContainerModule } from 'inversify';
@@ -7,9 +6,9 @@ import { ConfigError } from '../settings/config-error.js';
 import { describeValue } from '../settings/describe-value.js';
 import { type TransportName, transportsIn, transportVariablesIn } from '../settings/transport-choice.js';
 import { type Environment, nonEmpty } from '../settings/variables.js';
-import { natsPlan } from './nats-variables.js';
-import type { TransportPlace, TransportPlan } from './transport-plan.js';
-import { zmqPlan } from './zmq-variables.js';
+import { natsPart } from './nats-variables.js';
+import type { TransportPlace } from './transport-plan.js';
+import { zmqPart } from './zmq-variables.js';
 
 /** Settings that come from elsewhere than the transport variables, such as the store's configuration file. */
 interface GivenTransports {
@@ -22,12 +21,6 @@ interface GivenTransports {
 
 /** The default of TCP and ZeroMQ. NATS gets it too, so that the groups' size limits survive every swap. */
 const DEFAULT_FRAME_BYTES = 16 * 1024 * 1024;
-
-const HOW_TO_CLOSE: Readonly<Record<TransportName, string>> = {
-  tcp: 'Set SYNOD_SECRET without SYNOD_INSECURE, or the SYNOD_TLS variables',
-  nats: 'Require a login on the NATS servers, and set SYNOD_NATS_USER and SYNOD_NATS_PASSWORD, SYNOD_NATS_TOKEN or SYNOD_NATS_CREDS_FILE',
-  zmq: 'Set SYNOD_SECRET without SYNOD_INSECURE, or SYNOD_ZMQ_SECRET_KEY_FILE and SYNOD_ZMQ_PUBLIC_KEYS_FILE',
-};
 
 const limitsIn = (env: Environment): { readonly maxFrameBytes?: number } => {
   const text = nonEmpty(env.SYNOD_MAX_FRAME_BYTES);
@@ -55,22 +48,15 @@ export const transportFromVariables = (env: Environment, place: TransportPlace, 
   const { self, listen, peers } = place;
   const warning = unusedWarning(env, names);
   const limits = limitsIn(env);
-  const access = portAccessOf('peer', {}, env);
-  const hasSecret = access.secret !== undefined && !access.isInsecure;
-  const planOf = (name: TransportName): TransportPlan => {
-    if (name === 'nats') return natsPlan(env, self, { maxFrameBytes: DEFAULT_FRAME_BYTES, ...given.nats, ...limits }, access);
-    if (name === 'zmq') return zmqPlan(env, place, limits, hasSecret, given.zmq);
-    const part = tcpTransport({ ...(listen !== undefined && { listen }), ...(peers && { peers }), ...given.tcp, ...limits });
-    return { part, isClosed: hasSecret || given.tcp?.tls !== undefined };
+  const partOf = (name: TransportName): ContainerModule => {
+    if (name === 'nats') return natsPart(env, self, { maxFrameBytes: DEFAULT_FRAME_BYTES, ...given.nats, ...limits });
+    if (name === 'zmq') return zmqPart(env, place, limits, given.zmq);
+    return tcpTransport({ ...(listen !== undefined && { listen }), ...(peers && { peers }), ...given.tcp, ...limits });
   };
 
-  const from = listen !== undefined && names[1] !== undefined ? planOf(names[1]) : undefined;
-  const to = planOf(names[0]);
-  if (from?.isClosed && !to.isClosed)
-    throw new ConfigError(
-      `SYNOD_TRANSPORT: the swap would open the cluster, because ${names[1]} requires credentials and ${names[0]} has none. ${HOW_TO_CLOSE[names[0]]}`,
-    );
-  const part = from === undefined ? to.part : swapTransport({ from: from.part, to: to.part });
+  const from = listen !== undefined && names[1] !== undefined ? partOf(names[1]) : undefined;
+  const to = partOf(names[0]);
+  const part = from === undefined ? to : swapTransport({ from, to });
   if (warning === undefined) return part;
   return new ContainerModule(async (options) => {
     await warningPart(warning).load(options);

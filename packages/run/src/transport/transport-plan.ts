@@ -12,13 +12,6 @@ export interface TransportPlace {
   readonly peers?: Readonly<Record<string, string>> | undefined;
 }
 
-/** One transport, as the variables describe it. */
-export interface TransportPlan {
-  readonly part: ContainerModule;
-  /** True if it admits only peers with credentials. */
-  readonly isClosed: boolean;
-}
-
 /** Reads the secret in `name`, or in the file of its `_FILE` form, whose path may contain `{node}`. Throws `ConfigError`. */
 export const nodeSecretIn = (env: Environment, name: string, self: string): string | undefined =>
   readSecret({ ...env, [`${name}_FILE`]: env[`${name}_FILE`]?.replaceAll('{node}', self) }, name);

@@ -1,8 +1,9 @@
 import type { ZmqOptions, ZmqServerCurve } from '@synod/transport-zmq';
+import type { ContainerModule } from 'inversify';
 import { ConfigError } from '../settings/config-error.js';
 import { describeValue } from '../settings/describe-value.js';
 import { type Environment, nonEmpty } from '../settings/variables.js';
-import { nodeSecretIn, optionalPart, type TransportPlace, type TransportPlan } from './transport-plan.js';
+import { nodeSecretIn, optionalPart, type TransportPlace } from './transport-plan.js';
 
 const OFFSETS = 'SYNOD_ZMQ_PORT_OFFSETS';
 /** ZeroMQ has ports of its own, so that it can run beside TCP during a swap. Nodes on one machine usually have consecutive ports. */
@@ -43,13 +44,12 @@ const curveIn = (env: Environment, { self, listen }: TransportPlace): ZmqServerC
 };
 
 /** Reads the SYNOD_ZMQ variables. `endpoints` replaces those that follow from `place`. Throws `ConfigError`. */
-export const zmqPlan = (
+export const zmqPart = (
   env: Environment,
   place: TransportPlace,
   limits: { readonly maxFrameBytes?: number },
-  hasSecret: boolean,
   endpoints?: ZmqOptions,
-): TransportPlan => {
+): ContainerModule => {
   if (endpoints !== undefined && nonEmpty(env[OFFSETS]) !== undefined)
     throw new ConfigError(`${OFFSETS}: found, but the configuration has the endpoints of ZeroMQ. Unset it`);
   const [forMembers, forClients] = endpoints === undefined ? offsetsIn(env) : [0, 0];
@@ -60,7 +60,7 @@ export const zmqPlan = (
     endpoints ??
     (listen === undefined ? { servers: remotes } : { bind: remote(listen), clientBind: withOffset(listen, forClients), peers: remotes });
   const curve = curveIn(env, place);
-  const part = optionalPart(
+  return optionalPart(
     'zmq',
     async () => {
       const { zmqTransport } = await import('@synod/transport-zmq').catch((error) => Promise.reject(error));
@@ -71,5 +71,4 @@ export const zmqPlan = (
       return { reach: (node, at) => reach(node, remote(at)), identify: (at) => identify(remote(at)) };
     },
   );
-  return { part, isClosed: hasSecret || curve !== undefined };
 };

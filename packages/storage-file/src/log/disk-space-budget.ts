@@ -153,6 +153,11 @@ export class DiskSpaceBudget {
     return isWithin(2 * DISK_FULL_RETRY_MS, this.#fullAt, now) ? 0 : Math.max(0, this.free - this.#reservedBytes);
   }
 
+  /** Measures the disk, and emits true if a checkpoint of `bytes` would start at once. */
+  hasRoomFor(bytes: number): Observable<boolean> {
+    return sequence(() => this.fits(bytes + this.reserve));
+  }
+
   /** Runs an operation, retrying while too many files are open. If the disk is full, calls `whenFull`, and retries unless that throws. */
   *repeat<T>(operation: () => ObservableInput<T>, whenFull: (error: unknown) => Steps<void>): Steps<T> {
     for (let waited = false; ; waited = true) {

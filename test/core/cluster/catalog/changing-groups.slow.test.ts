@@ -106,8 +106,7 @@ test('a group added after a membership change starts with the members that it na
   begin('d');
   expect(change({ add: ['d'], remove: ['c'] })).toBe(true);
   cluster.stop('c');
-  // By default the group has the initial members, including the removed node c.
-  cluster.replace('a', jobsOf());
+  cluster.replace('a', jobsOf(initialMembers(['a', 'b', 'c'])));
   expect(cluster.log.join('\n')).toMatch(
     /group jobs is new on this node and has the initial members a, b, c, .*no longer has c.*initialMembers/,
   );

@@ -15,7 +15,9 @@ import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const INITIAL = ['a', 'b', 'c'];
 const jobsOf = (...parts: ContainerModule[]) => group('jobs', multiPaxos(), counter, ...parts);
-const jobs = jobsOf();
+/** Without this part, a log would start on the current members by itself. */
+const ON_FOUNDERS = initialMembers(INITIAL);
+const jobs = jobsOf(ON_FOUNDERS);
 const lineOf = (nodes: string): string => `initialMembers([${[...nodes].map((node) => `'${node}'`).join(', ')}])`;
 
 /** A cluster that began on a, b and c with the group `counters`. */
@@ -109,7 +111,7 @@ const KINDS: Record<string, (...parts: ContainerModule[]) => Part> = {
 const kinds = Object.entries(KINDS).filter(([name]) => isDeep || ['Fast Paxos', 'EPaxos', 'register'].includes(name));
 
 test.each(kinds)('an unformed %s group blocks no change, and the printed line repairs it', (_, kind) => {
-  const cluster = new Deployment().move('c', 'd').deploy(kind());
+  const cluster = new Deployment().move('c', 'd').deploy(kind(ON_FOUNDERS));
   cluster.expectAdvice('abd', 'c');
   expect(cluster.why()).toEqual([expect.stringContaining(lineOf('abd'))]);
   expect(
@@ -125,7 +127,7 @@ test.each(kinds)('an unformed %s group blocks no change, and the printed line re
 });
 
 test('synod why reports all shards in one finding', () => {
-  const shards = partitioned('jobs', 5, multiPaxos(), counter);
+  const shards = partitioned('jobs', 5, multiPaxos(), counter, ON_FOUNDERS);
   const cluster = new Deployment().move('c', 'd').deploy(shards);
   for (const { name } of shards.groups) cluster.expectAdvice('abd', 'c', name);
   expect(cluster.why()).toEqual([expect.stringContaining(lineOf('abd'))]);

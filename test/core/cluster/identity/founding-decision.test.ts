@@ -26,24 +26,24 @@ const learner: ClusterReport = {
   ],
 };
 
-// The decisions are those for no data, restored data, the data of a sole member, and the data of one member among several.
+// The decisions are those for no data and for restored data.
 // biome-ignore format: aligned as a table
-test.each<[string, ClusterReport[], 'all' | 'some' | 'all, with none', string, string]>([
-  ['a learner of a cluster with no other voter', [learner], 'some', 'lostOnlyVoter', 'stop stop stop found'],
-  ['a founder', [restored('b'), formed('c')], 'some', 'cluster', 'join stop stop found'],
-  ['a founder on 0.8', [{ ...formed('b'), data: undefined }], 'all, with none', 'cluster', 'join stop stop found'],
-  ['a release without cluster ids', [{ ...empty('b'), founders, data: undefined, isLegacy: true }], 'all', 'cluster', 'join stop stop found'],
-  ['a listed non-member with data', [restored('b'), formed('d')], 'all', 'otherData', 'wait stop found found'],
-  ['an emptied founder that has adopted the id', [{ ...formed('b'), data }], 'all', 'otherData', 'wait stop found found'],
-  ['only some nodes', [restored('b'), empty('c')], 'some', 'silence', 'wait wait wait found'],
-  ['a restored voter', [restored('b'), empty('c')], 'all, with none', 'restoredPeer', 'found found found found'],
-  ['empty voters', [empty('b'), empty('c'), restored('d')], 'all, with none', 'emptyButForbidden', 'wait found found found'],
-  ['empty nodes and an old client', [empty('b'), formed('client')], 'all', 'empty', 'found found found found'],
+test.each<[string, ClusterReport[], 'all' | 'some' | 'all, after init', string, string]>([
+  ['a learner of a cluster with no other voter', [learner], 'some', 'lostOnlyVoter', 'stop stop'],
+  ['a founder', [restored('b'), formed('c')], 'some', 'cluster', 'join stop'],
+  ['a founder on 0.8', [{ ...formed('b'), data: undefined }], 'all, after init', 'cluster', 'join stop'],
+  ['a release without cluster ids', [{ ...empty('b'), founders, data: undefined, isLegacy: true }], 'all', 'cluster', 'join stop'],
+  ['an emptied founder that has adopted the id', [{ ...formed('b'), data }], 'all, after init', 'otherData', 'wait stop'],
+  ['only some nodes', [restored('b'), empty('c')], 'some', 'silence', 'wait wait'],
+  ['a restored voter', [restored('b'), empty('c')], 'all', 'initialized', 'found found'],
+  ['a voter that is founding', [{ ...formed('b'), clusterId: undefined }, empty('c')], 'all', 'initialized', 'found found'],
+  ['empty nodes and an old client', [empty('b'), formed('client')], 'all, after init', 'initialized', 'found found'],
+  ['empty voters', [empty('b'), empty('c'), restored('d')], 'all', 'empty', 'wait found'],
 ])('node a decides on the answer of %s', (_, reports, answered, row, decisions) => {
-  const conditions = { listed: ['b', 'c', 'd'], initialVoters: ['a', 'b', 'c'], logs: ['orders'], forbidsEmpty: answered === 'all, with none' };
-  const { kind } = evidenceOf({ reports, isComplete: answered !== 'some' }, { self: 'a', conditions });
+  const inquirer = { self: 'a', isInitialized: answered === 'all, after init', conditions: { initialVoters: ['a', 'b', 'c'], logs: ['orders'] } };
+  const { kind } = evidenceOf({ reports, isComplete: answered !== 'some' }, inquirer);
   expect(kind).toBe(row);
-  expect((['nothing', 'restored', 'ownAlone', 'ownShared'] as const).map((own) => decide(own, kind)).join(' ')).toBe(decisions);
+  expect((['nothing', 'restored'] as const).map((own) => decide(own, kind)).join(' ')).toBe(decisions);
 });
 
 test('a roll call completes only after two consecutive rounds with the same data directories', () => {

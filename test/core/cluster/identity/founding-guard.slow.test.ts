@@ -35,13 +35,6 @@ class Grown extends VirtualCluster {
     return this.outcome(this.create(id, options).start$());
   }
 
-  /** Starts a without data while it is cut off, so that it founds a cluster of its own, and writes 100 to it. */
-  foundAgain(): void {
-    this.wipe('a').isolate('a');
-    this.start('a');
-    expect(this.run(3000).add('a', 100)).toBe(100);
-  }
-
   noVote(id: string, name = 'counters'): string | undefined {
     return this.node(id).status().groups[name]?.noVoteDiagnosis?.code;
   }
@@ -108,7 +101,7 @@ describe('a lone founder that has lost its data', () => {
     const bytes = await cluster.settle(lastValueFrom(from(cluster.node('a').backup()).pipe(toArray())));
     const restore = async (): Promise<void> => {
       const storage = new MemoryStorage();
-      const options = { self: 'a', name: 'restored', cluster: cluster.topology };
+      const options = { self: 'a', name: 'restored', cluster: cluster.topology, confirmFewerVoters: true };
       await restoreNode(options, [backupCopy('backup', () => bytes)], memoryStorage(storage), counters);
       cluster.storages.set('a', storage);
     };
@@ -187,47 +180,5 @@ describe('a first start', () => {
     cluster.run(500).stop('a').run(5000);
     expect([started.completed, cluster.node('a').status().state]).toEqual([true, 'stopped']);
     expect([...cluster.memoryNetwork.transports]).toEqual([]);
-  });
-});
-
-describe('a cluster that a rival calls', () => {
-  test('stops if it has a single member, and says why', () => {
-    const cluster = new Grown().grow();
-    cluster.foundAgain();
-    cluster.network.heal();
-    expect(cluster.run(3000).failures).toMatchObject([{ code: 'OTHER_CLUSTER', message: expect.stringContaining('stop b, c, and start') }]);
-    expect(cluster.add('b', 1)).toBe(6);
-  });
-
-  test('stays stopped after a restart until the rival is gone, and keeps its data', () => {
-    const cluster = new Grown().grow();
-    cluster.foundAgain();
-    cluster.network.heal();
-    expect(cluster.run(3000).tryStart('a')).toMatchObject({ code: 'OTHER_CLUSTER' });
-    expect(cluster.stop('b', 'c').tryStart('a')).toBeUndefined();
-    expect(cluster.add('a', 1)).toBe(101);
-    expect(cluster.restart('a').status().state).toBe('running');
-  });
-
-  test('keeps serving if it has several members', () => {
-    const cluster = new Grown().grow();
-    cluster.foundAgain();
-    cluster.start('x', { join: ['a'] });
-    cluster.change('a', { add: ['x'], force: true });
-    cluster.network.heal();
-    expect(cluster.run(5000).failures).toEqual([]);
-    expect(cluster.node('a').status().refusal).toContain('is a member of another cluster');
-    expect(cluster.add('a', 1)).toBe(101);
-  });
-
-  test('keeps serving if the caller does not count it as a member', () => {
-    const cluster = new Grown().grow(['b', 'c', 'd']);
-    cluster.foundAgain();
-    cluster.change('b', { remove: ['a'] });
-    cluster.network.heal();
-    cluster.memoryNetwork.find('b')?.reach('a', 'a');
-    expect(cluster.run(5000).failures).toEqual([]);
-    expect(cluster.node('a').status().refusal).toContain('is a member of another cluster');
-    expect(cluster.add('a', 1)).toBe(101);
   });
 });

@@ -48,7 +48,7 @@ class WatchedStorage extends MemoryStorage {
 /** Two sites. The nodes that `initial` does not list start with `placeOfAdded`. */
 class Sites extends VirtualCluster {
   name = 'synod';
-  foundWith: StartOptions['foundWith'] = ALL;
+  init: boolean | undefined = true;
   placeOfAdded: StartOptions = { join: EAST };
   partsOf = (): readonly Part[] => this.groups;
 
@@ -67,9 +67,9 @@ class Sites extends VirtualCluster {
   launch(ids: readonly string[], ms = 4000): this {
     for (const id of ids) {
       if (!this.storages.has(id)) this.storages.set(id, new WatchedStorage());
-      const { name, foundWith } = this;
+      const { name, init } = this;
       const place = this.topology.nodes.includes(id) ? {} : this.placeOfAdded;
-      this.restart(id, { name, ...place, ...(foundWith && { foundWith }), parts: this.partsOf() });
+      this.restart(id, { name, ...place, init, parts: this.partsOf() });
     }
     return this.run(ms);
   }
@@ -121,9 +121,9 @@ const serving = (cluster = new Sites()): Sites => {
 };
 
 describe('a group whose members all start empty', () => {
-  test.each([['none' as const], [ALL]])('does not serve until their volumes return, with foundWith: %j', (foundWith) => {
+  test.each([false, true])('does not serve until their volumes return, with init: %j', (init) => {
     const cluster = serving();
-    cluster.foundWith = foundWith;
+    cluster.init = init;
     const mount = cluster.unmount(WEST);
     cluster.launch(WEST).expectLost();
     expect(cluster.findings[0]?.advice).toMatch(/^Bring the data back.* restore .* rename the group/);
@@ -133,13 +133,13 @@ describe('a group whose members all start empty', () => {
     expect(cluster.findings).toEqual([]);
   });
 
-  test('does not form after further restarts, even without foundWith, or after a start without the group', () => {
+  test('does not form after further restarts, even in a development setup, or after a start without the group', () => {
     const cluster = serving();
     cluster.unmount(WEST);
     cluster.launch(WEST).launch(WEST).expectLost();
     cluster.groups = [east];
     cluster.launch(WEST).groups = [east, west];
-    cluster.foundWith = undefined;
+    cluster.init = undefined;
     cluster.launch(ALL).expectLost();
   });
 
@@ -197,9 +197,9 @@ describe('a group whose members all start empty', () => {
     expect([mount(WEST).add('d', placed), hasRounds()]).toEqual([6, false]);
   });
 
-  test('starts empty without foundWith', () => {
+  test('starts empty in a development setup', () => {
     const cluster = serving();
-    cluster.foundWith = undefined;
+    cluster.init = undefined;
     cluster.unmount(WEST);
     expect([cluster.launch(WEST).add('d'), cluster.recorded]).toEqual([3, []]);
   });
@@ -223,7 +223,7 @@ describe('a group whose members all start empty', () => {
     const options = { self: 'd', name: cluster.name, cluster: cluster.topology };
     await restoreNode(options, [backupCopy('backup', () => bytes)], memoryStorage(storage), west);
     cluster.storages.set('d', storage);
-    cluster.foundWith = 'none';
+    cluster.init = false;
     expect([cluster.launch(ALL, 6000).add('e'), cluster.recorded]).toEqual([6, []]);
   });
 
@@ -308,7 +308,7 @@ describe.each<[string, StartOptions]>([
   test('wait for a member while they are empty', () => {
     const cluster = joined([east, west]);
     serving(cluster).crash(...EAST);
-    if (place.joins) cluster.foundWith = 'none';
+    if (place.joins) cluster.init = false;
     cluster.unmount(WEST);
     expect(cluster.launch(WEST).running).toEqual([]);
     expect(cluster.node('d').status().foundingWait?.reason).toContain('no running member has answered');
@@ -316,22 +316,22 @@ describe.each<[string, StartOptions]>([
 });
 
 describe('at their first start, joining nodes', () => {
-  const founded = (groups: readonly Part[], foundWith?: 'none'): Sites => {
+  const founded = (groups: readonly Part[], init?: false): Sites => {
     const cluster = new Sites(groups, colocated(EAST));
-    cluster.foundWith = undefined;
-    cluster.launch(EAST, 1000).foundWith = foundWith;
+    cluster.init = undefined;
+    cluster.launch(EAST, 1000).init = init;
     return cluster;
   };
 
-  test.each<[string, StartOptions, readonly Part[], 'none'?]>([
+  test.each<[string, StartOptions, readonly Part[], false?]>([
     ['def', { join: EAST }, []],
     ['def', { joins: true }, []],
-    ['def', { join: EAST }, [autoJoin()], 'none'],
+    ['def', { join: EAST }, [autoJoin()], false],
     ['ade', { join: EAST }, []],
-  ])('are asked for a second start, which forms their new group on %s (%j, case %#)', (members, place, parts, foundWith) => {
+  ])('are asked for a second start, which forms their new group on %s (%j, case %#)', (members, place, parts, init) => {
     const placed = counterOn('west', [...members]);
     const nodes = WEST.filter((id) => members.includes(id));
-    const cluster = founded([east, placed, ...parts], foundWith);
+    const cluster = founded([east, placed, ...parts], init);
     cluster.placeOfAdded = place;
     const [first, ...others] = cluster.launch(nodes).findings;
     expect(first).toMatchObject({ code: 'SECOND_START_NEEDED', groups: ['west'], nodes });
@@ -379,7 +379,7 @@ describe('at their first start, joining nodes', () => {
   });
 
   test('do not found their group again after the cluster has forgotten them', () => {
-    const cluster = founded([east], 'none');
+    const cluster = founded([east], false);
     cluster.groups = [east, west];
     expect(cluster.launch(WEST).launch(WEST).add('d')).toBe(3);
     const mount = cluster.unmount(WEST);
@@ -388,7 +388,7 @@ describe('at their first start, joining nodes', () => {
   });
 
   test('do not found their group again on the reply of a member that has missed them', () => {
-    const cluster = founded([east, west], 'none').crash('a');
+    const cluster = founded([east, west], false).crash('a');
     expect(cluster.launch(WEST).launch(WEST).add('d')).toBe(3);
     const mount = cluster.unmount(WEST);
     cluster.network.partition(['a'], ['b', 'c']);
@@ -397,10 +397,10 @@ describe('at their first start, joining nodes', () => {
   });
 });
 
-test('new nodes with "joins" start before the founders, and form their group', () => {
+test('new nodes with "joins" wait for the founders, and form their group', () => {
   const cluster = new Sites([east, west], colocated(EAST));
   cluster.placeOfAdded = { joins: true };
-  expect(cluster.launch(['d']).running).toEqual(['d']);
+  expect(cluster.launch(['d']).running).toEqual([]);
   expect(serving(cluster.launch([...EAST, 'e', 'f'])).recorded).toEqual([]);
 });
 
@@ -415,17 +415,17 @@ describe('the record', () => {
   test('is not written by founders at their first start, even by one that starts late or uses join', () => {
     const roles = topology({ a: ['*'], b: ['*'], c: ['*'], d: ['learner', 'proposer'] });
     const cluster = new Sites([east], roles);
-    cluster.foundWith = undefined;
+    cluster.init = undefined;
     cluster.launch(['a', 'b']).storages.set('c', new WatchedStorage());
-    cluster.start('c', { join: ['a'], foundWith: EAST, parts: [east] });
+    cluster.start('c', { join: ['a'], init: false, parts: [east] });
     cluster.run(4000).storages.set('d', new WatchedStorage());
-    cluster.start('d', { seeds: ['a'], foundWith: 'none', parts: [east] });
+    cluster.start('d', { seeds: ['a'], init: false, parts: [east] });
     expect([cluster.run(4000).add('d', east), cluster.admitted('east'), cluster.recorded]).toEqual([3, EAST, []]);
   });
 
   test('is not written by founders that crash at their first start before any write, although the cluster has its id', () => {
     const cluster = new Sites([east], colocated(EAST));
-    cluster.foundWith = undefined;
+    cluster.init = undefined;
     const stalled = ['b', 'c'].map((id) => {
       const storage = Object.assign(new WatchedStorage(), { append: () => NEVER });
       cluster.storages.set(id, storage);
@@ -433,7 +433,7 @@ describe('the record', () => {
     });
     expect(cluster.launch(EAST).node('a').status().identity).toBeDefined();
     for (const storage of stalled) Reflect.deleteProperty(storage, 'append');
-    cluster.foundWith = EAST;
+    cluster.init = true;
     expect([cluster.launch(['b', 'c']).add('b', east), cluster.recorded]).toEqual([3, []]);
   });
 
@@ -462,7 +462,7 @@ describe('the record', () => {
     expect(cluster.launch(WEST).admitted()).toEqual([]);
     for (const failure of cluster.failures.splice(0)) expect(failure).toMatchObject({ code: 'STORAGE_FAILED' });
     for (const storage of storages) for (const method of ['append', 'checkpoint']) Reflect.deleteProperty(storage, method);
-    cluster.crash(...EAST).foundWith = 'none';
+    cluster.crash(...EAST).init = false;
     // The nodes still count as empty, and ask again.
     expect(cluster.launch(WEST).running).toEqual([]);
     cluster.launch(EAST).launch(WEST).expectLost();

@@ -11,8 +11,8 @@ showDataInMessages();
 /** Long enough for the replicas to compare their states. */
 const COMPARISON_MS = 10_000;
 
-/** Replicas that do not confirm their writes compare them afterwards. */
-const unconfirmed = multiPaxos({ confirm: false });
+/** In format 11 every replica runs the commands. Replicas that do not confirm their writes compare them afterwards. */
+const unconfirmed = multiPaxos({ format: 11, confirm: false });
 
 type Claim = { readonly kind: string; readonly tenant: string; readonly owner: string };
 

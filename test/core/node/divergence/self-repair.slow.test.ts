@@ -8,8 +8,8 @@ showDataInMessages();
 
 const MINUTE_MS = 60_000;
 const ALL = ['a', 'b', 'c'];
-/** Replicas that do not confirm their writes compare them afterwards. */
-const UNCONFIRMED = { confirm: false };
+/** In format 11 every replica runs the commands. Replicas that do not confirm their writes compare them afterwards. */
+const UNCONFIRMED = { format: 11, confirm: false };
 
 /** The value is too large for a digest of the whole state in every report. */
 const fees = (feeOf: () => number, protocol = multiPaxos(UNCONFIRMED)) =>

@@ -72,7 +72,16 @@ test('a fixed program does not execute a command that was reported as having no 
   expect(await Promise.all(nodes.map((node) => node.of(repaired).query('total')))).toEqual([9, 9, 9]);
 });
 
-test('a program that throws at a command that its predecessor executed stops the node, and loses no data', async () => {
+test('a program that would throw at a command that its predecessor executed keeps the write', async () => {
+  const cluster = new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();
+  const first = cluster.start('a', { parts: [repaired] });
+  for (const add of [1, 6, 2]) await first.of(repaired).submit(add);
+  cluster.crash('a');
+  expect(await (await cluster.startAsync('a', { parts: [bad] })).of(bad).query('total')).toBe(9);
+});
+
+test('in log format 11, a program that throws at a command that its predecessor executed stops the node, and loses no data', async () => {
+  const [bad, repaired] = [group('counters', multiPaxos({ format: 11 }), counter), group('counters', multiPaxos({ format: 11 }), other)];
   const cluster = new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();
   const first = cluster.start('a', { parts: [repaired] });
   for (const add of [1, 6, 2]) await first.of(repaired).submit(add);

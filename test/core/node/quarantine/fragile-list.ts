@@ -5,7 +5,7 @@ import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 export const ALL = ['a', 'b', 'c'];
 
-/** A replicated list whose nodes crash in the middle of certain commands. */
+/** A replicated list whose nodes crash in the middle of certain commands. Every replica runs them, as in log format 11. */
 export class Fragile {
   readonly cluster: VirtualCluster;
   /** The nodes that die at a command that begins with "poison". */
@@ -15,7 +15,7 @@ export class Fragile {
 
   constructor(
     readonly names = ALL,
-    private readonly protocol = multiPaxos(),
+    private readonly protocol = multiPaxos({ format: 11 }),
   ) {
     this.cluster = new VirtualCluster({ topology: colocated(names) });
     this.vulnerable = new Set(names);

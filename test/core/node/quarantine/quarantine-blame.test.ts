@@ -82,7 +82,11 @@ test.each([
     return list.push(command);
   };
   const groups = names.map((name) =>
-    group(name, multiPaxos(), state({ initial: [] as string[], apply, read: (list: readonly string[], _: 'all') => [...list] })),
+    group(
+      name,
+      multiPaxos({ format: 11 }),
+      state({ initial: [] as string[], apply, read: (list: readonly string[], _: 'all') => [...list] }),
+    ),
   );
   const supervise = (seconds: number): void => {
     for (let i = 0; i < seconds; i++) {

@@ -9,9 +9,9 @@ import { ALL, Fragile, poisoned } from './fragile-list.js';
 showDataInMessages();
 
 const DEPLOYMENTS: [string, typeof ALL, Parameters<typeof poisoned>[1]][] = [
-  ['multiPaxos', ['a'], multiPaxos()],
-  ['multiPaxos', ALL, multiPaxos()],
-  ['fastPaxos', ALL, fastPaxos()],
+  ['multiPaxos', ['a'], multiPaxos({ format: 11 })],
+  ['multiPaxos', ALL, multiPaxos({ format: 11 })],
+  ['fastPaxos', ALL, fastPaxos({ format: 11 })],
 ];
 
 test.each(DEPLOYMENTS)(
@@ -207,7 +207,7 @@ test('skip rejects bad options', async () => {
 });
 
 test('a skip takes effect although more entries precede it than a learner usually buffers', async () => {
-  const fragile = poisoned(['a'], multiPaxos({ commandBytes: 9 << 20, queue: { bytes: 1 << 28 } }));
+  const fragile = poisoned(['a'], multiPaxos({ format: 11, commandBytes: 9 << 20, queue: { bytes: 1 << 28 } }));
   for (let i = 0; i < 9; i++) fragile.submit('a', 'x'.repeat(8 << 20), 10);
   expect(await fragile.skip('a')).toBe('skipped');
 });

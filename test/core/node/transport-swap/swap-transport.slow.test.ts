@@ -172,13 +172,12 @@ test.each([
   [1, BY_NAME, {}],
   [2, {}, BY_NAME],
   [3, {}, BY_NAME],
-])('at step %i, nodes without data find the cluster by the names in foundWith', (step, old, next) => {
+])('at step %i, nodes without data find the cluster by the names of its members', (step, old, next) => {
   const { cluster, roll, start, reason, write } = setUp(old, next);
   for (let each = 1; each <= step; each++) roll(each);
-  const foundWith = [...FOUNDERS, 'd'];
-  start('d', step, { join: ['gone'], foundWith });
+  start('d', step, { join: ['gone', ...FOUNDERS], init: false });
   cluster.runUntil(() => reason('d') === undefined, 60_000, 100).wipe('b');
-  start('b', step, { foundWith, seeds: ['d'] });
+  start('b', step, { init: false, seeds: ['d'] });
   cluster.runUntil(() => reason('b') === undefined, 60_000, 100).crash('a');
   write('b');
 });

@@ -105,8 +105,9 @@ describe('a node that lags far behind', () => {
     const transferred = cluster.node(leader).transferLeadership();
     cluster.run(100);
     expect(await transferred).toEqual(new Map([['counters', current]]));
+    // The first leader is drained, so it is chosen only once the other has failed to catch up.
     const back = cluster.node(current).transferLeadership();
-    cluster.run(100);
+    cluster.run(4500);
     expect(await back).toEqual(new Map([['counters', leader]]));
     expect(cluster.node(late).status().groups.counters?.leader).toBe(leader);
     expect(add(current)).toBe(MISSED_SLOTS + 1);

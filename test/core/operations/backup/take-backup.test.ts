@@ -3,6 +3,7 @@ import {
   colocated,
   decorate,
   group,
+  initialMembers,
   MemoryStorage,
   memoryStorage,
   multiPaxos,
@@ -13,7 +14,7 @@ import {
 } from '@synod/core';
 import type { Envelope } from '@synod/core/consensus';
 import type { DataCopy } from '@synod/core/storage';
-import { map, mergeMap, of, timer } from 'rxjs';
+import { from, lastValueFrom, map, mergeMap, of, timer } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { counterAt, counters } from '../../../support/counters.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
@@ -105,6 +106,26 @@ describe('a backup of a running node', () => {
     expect(next.node('x').status().identity).toMatch(/^[\da-f]{16}$/);
     expect(next.node('x').status().identity).not.toBe(identity);
     expect(next.node('x').status().groups.counters?.members).toEqual(['x', 'y', 'z']);
+  });
+
+  test('names the current members with their roles, and the groups of other programs', async () => {
+    const orders = group('orders', multiPaxos(), counterAt('a'), initialMembers(['a']));
+    const cluster = new VirtualCluster({ parts: [counters] });
+    cluster.start('a', { parts: [counters, orders] });
+    for (const node of ['b', 'c']) cluster.start(node);
+    await add(cluster, 'a', 1);
+    cluster.start('d', { joins: true });
+    await cluster.settle(
+      cluster
+        .node('b')
+        .of(counters)
+        .changeMembers({ add: ['d'], remove: ['c'], roles: { d: ['learner', 'proposer'] } }),
+    );
+    const backup = copyOf(await cluster.settle(whole(cluster.node('b').backup(counters))));
+    const { members, omittedGroups } = await lastValueFrom(from(backup.read()));
+    expect(omittedGroups).toEqual(['orders']);
+    expect(members?.map(({ node, roles }) => `${node}=${roles.join('+')}`)).toEqual(['a=*', 'b=*', 'd=learner+proposer']);
+    await expect(cluster.settle(whole(cluster.node('b').backup()))).rejects.toThrow(/its program lacks group orders \(on a\)/);
   });
 
   test('is a point-in-time copy, however slowly it is read, and its reader blocks no command', async () => {

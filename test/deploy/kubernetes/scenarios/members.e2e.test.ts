@@ -6,24 +6,27 @@ import { FULL_STOP } from '../write-load.js';
 
 const scenario = useControlPlane('members');
 
-scenario('founding', 'empty pods found no second cluster while a pod with data is silent, or with foundWith=none', async (k, install) => {
-  const load = await install('image=store:1,initialReplicas=1,backup.enabled=true');
-  const { identity } = await k.statusOf('synod-1');
-  const others = ['synod-1', 'synod-2'];
-  for (const pod of others) k.freeze(pod);
-  await loseVolume(k, 'synod-0');
-  await untilFoundingWaits(k, /synod-1.*synod-2/);
-  await k.kubectl(`delete pod ${others.join(' ')} --grace-period=1`);
-  await k.settle(3);
-  expect((await k.statusOf('synod-0')).identity).toEqual(identity);
-  await load.check('lost volume while the others hang', FULL_STOP);
-  await backUpAndRestore(k, load, async () => {
-    await k.upgrade('foundWith=none');
-    await k.kubectl('delete pvc --selector app.kubernetes.io/name=synod --wait=false');
-    await k.kubectl('delete pod --selector app.kubernetes.io/name=synod');
-    await untilFoundingWaits(k, /none/);
-  });
-});
+scenario(
+  'founding',
+  'empty pods found no second cluster while a pod with data is silent, or after the loss of all volumes',
+  async (k, install) => {
+    const load = await install('image=store:1,initialReplicas=1,backup.enabled=true');
+    const { identity } = await k.statusOf('synod-1');
+    const others = ['synod-1', 'synod-2'];
+    for (const pod of others) k.freeze(pod);
+    await loseVolume(k, 'synod-0');
+    await untilFoundingWaits(k, /no initial node has data/);
+    await k.kubectl(`delete pod ${others.join(' ')} --grace-period=1`);
+    await k.settle(3);
+    expect((await k.statusOf('synod-0')).identity).toEqual(identity);
+    await load.check('lost volume while the others hang', FULL_STOP);
+    await backUpAndRestore(k, load, async () => {
+      await k.kubectl('delete pvc --selector app.kubernetes.io/name=synod --wait=false');
+      await k.kubectl('delete pod --selector app.kubernetes.io/name=synod');
+      await untilFoundingWaits(k, /no initial node has data/);
+    });
+  },
+);
 
 scenario('scaling', 'the members follow "replicas", also onto old volumes, in a rollback, and through 0', async (k, install) => {
   const load = await install('image=store:1');

@@ -21,3 +21,7 @@ test.each([
 test('an unclosed quote extends to the end of the script', () => {
   expect(split("SELECT 'a;\nDELETE FROM t;")).toEqual(["SELECT 'a;\nDELETE FROM t;"]);
 });
+
+test('comments between statements do not count towards the next one', () => {
+  expect(split('-- one\n/* two\n*/\nSELECT 1')).toEqual(['SELECT 1']);
+});

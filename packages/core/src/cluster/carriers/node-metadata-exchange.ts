@@ -15,6 +15,7 @@ import {
 } from '../messages/node-metadata.js';
 import { MEMORY_POLL_INTERVAL_MS, type MemoryReports } from '../peers/memory-reports.js';
 import type { PeerTable } from '../peers/peer-table.js';
+import { secretHistoryOf } from '../peers/secret-history.js';
 
 /** Token for a function that returns the address of the node's operator port, once the node's services have started. */
 export const ADMIN_ADDRESS = Symbol.for('@synod/core/admin-address') as ServiceIdentifier<() => string | undefined>;
@@ -42,12 +43,14 @@ export class NodeMetadataExchange implements Role<MetadataMessage> {
     for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { ...wanted, kind: 'metadataRequest' });
   }
 
-  metadataRequest({ wantsAdminAddress, wantsFormatReadiness, legacyGroups }: MetadataRequest, from: Address): void {
+  metadataRequest({ wantsAdminAddress, wantsFormatReadiness, legacyGroups, wantsSecrets }: MetadataRequest, from: Address): void {
+    const secrets = wantsSecrets ? this.peers.ownSecrets : undefined;
     const response = this.#response(wantsAdminAddress ? this.peers.ownAdminAddress : undefined);
     this.effects.send(from, {
       ...response,
       ...(wantsFormatReadiness && { isReadyToSwitchFormat: this.peers.isReadyToSwitchFormat() }),
       ...(legacyGroups && { switchableGroups: legacyGroups.filter((group) => this.peers.isSwitchable(group)) }),
+      ...(secrets && { secrets: secrets.current, droppedSecrets: secrets.dropped }),
     });
     // The request shows the sender's release too, so both nodes end their waits together.
     if (legacyGroups !== undefined)
@@ -67,6 +70,9 @@ export class NodeMetadataExchange implements Role<MetadataMessage> {
     // A reply that carries only the remark must not erase the address.
     facts.adminAddress = reply.adminAddress ?? facts.adminAddress;
     facts.isReadyToSwitchFormat = reply.isReadyToSwitchFormat ?? facts.isReadyToSwitchFormat;
+    // A peer without a data directory forgets its earlier secrets, so its earlier replies count too.
+    if (reply.secrets !== undefined)
+      facts.secrets = secretHistoryOf(reply.secrets, facts.secrets?.dropped, reply.droppedSecrets, facts.secrets?.current);
     if (reply.switchableGroups !== undefined) this.#recordLegacyLogReport(node, reply.switchableGroups);
     this.reports.record(node, reply.isMemoryFull === true);
     this.peers.replied$.next(node);

@@ -1,6 +1,8 @@
 import type { ObservedRoles } from '../../status/log-gauges.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
-import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
+import { ALL_ROLES } from '../../wiring/topology.js';
+import { pendingStartOf } from '../directory/started-groups.js';
 import type { FormationReport, UnformedGroup } from '../messages/catalog.js';
 import type { GroupMembers } from '../messages/directory.js';
 
@@ -8,15 +10,18 @@ export interface FormationSource {
   gaugesOf(group: ResolvedGroup): ObservedRoles;
   /** The groups of which this node has data, although its program lacks them. */
   readonly retiredGroups: readonly string[];
+  readonly identity: NodeIdentity;
+  /** The id of the node's data directory. */
+  readonly generation: string;
 }
 
 /** Returns this node's evidence about the formation of its `groups`. `changed` are the memberships of those that were reconfigured. */
 export const formationReportOf = (
-  cluster: Topology,
   groups: readonly ResolvedGroup[],
   changed: readonly GroupMembers[],
   source: FormationSource,
 ): FormationReport => {
+  const { topology: cluster, addedGroups } = source.identity;
   const memberships = new Map(changed.map(({ group, membership }) => [group, membership]));
   const [former, restricted] = [new Set<string>(), new Set<string>()];
   const unformedGroups: UnformedGroup[] = [];
@@ -37,7 +42,9 @@ export const formationReportOf = (
       if (!cluster.nodes.includes(node) && !roles.includes(ALL_ROLES) && protocol.roles.some(({ name }) => !roles.includes(name)))
         restricted.add(node);
   }
-  return { unformedGroups, retiredGroups: source.retiredGroups, formerMembers: [...former], restrictedMembers: [...restricted] };
+  const pending = pendingStartOf(groups, changed)?.groups.filter((group) => unformedGroups.some(({ name }) => name === group)) ?? [];
+  const start = { generation: source.generation, pending, prevented: pending.filter((group) => addedGroups?.has(group)) };
+  return { unformedGroups, retiredGroups: source.retiredGroups, formerMembers: [...former], restrictedMembers: [...restricted], start };
 };
 
 /** An acceptor that does not report whether its group has formed, as in a custom protocol, counts as formed. */

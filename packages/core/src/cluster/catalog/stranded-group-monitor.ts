@@ -1,7 +1,7 @@
 import type { SchedulerLike, Subscription } from 'rxjs';
 import type { SerializedMemberChanges, StrandedGroups } from '../messages/catalog.js';
 import type { CatalogChannel } from './catalog-channel.js';
-import { type LocalView, SURVEY_TIMEOUT_MS, survey$ } from './collect-group-lists.js';
+import { type LocalView, SURVEY_TIMEOUT_MS, type Survey, survey$ } from './collect-group-lists.js';
 import { findStrandedGroups } from './stranded-groups.js';
 
 /** Time in ms until the next survey, after the other nodes have shown that no group is stranded. */
@@ -11,6 +11,8 @@ const NO_CHANGES: SerializedMemberChanges = { add: [], remove: [], replace: [], 
 /** Keeps a member's list of stranded groups current, for its status. It asks the other members only while a group looks stranded here. */
 export class StrandedGroupMonitor {
   #suspected: StrandedGroups = new Map();
+  /** The groups that a log could start. Only an initial voter knows whether they have to wait for that. */
+  #pending: readonly string[] = [];
   #surveyed: StrandedGroups | undefined;
   #survey: Subscription | undefined;
   #nextSurveyAt = Number.NEGATIVE_INFINITY;
@@ -20,6 +22,7 @@ export class StrandedGroupMonitor {
     private readonly channel: CatalogChannel,
     private readonly scheduler: SchedulerLike,
     private readonly view: LocalView,
+    private readonly onSurvey: (survey: Survey) => void,
   ) {}
 
   get groups(): StrandedGroups {
@@ -29,15 +32,19 @@ export class StrandedGroupMonitor {
   /** Must be called periodically. */
   check(): void {
     const { channel, scheduler, view } = this;
-    this.#suspected = findStrandedGroups(new Map([[view.identity().self, view.catalog()]]));
-    if (this.#suspected.size === 0) this.stop();
+    const catalog = view.catalog();
+    this.#suspected = findStrandedGroups(new Map([[view.identity().self, catalog]]));
+    this.#pending = catalog.formation?.start?.pending ?? [];
+    const hasSuspect = this.#suspected.size > 0 || this.#pending.length > 0;
+    if (!hasSuspect) this.stop();
     this.#update();
-    if (this.#suspected.size === 0 || this.#survey?.closed === false || scheduler.now() < this.#nextSurveyAt) return;
+    if (!hasSuspect || this.#survey?.closed === false || scheduler.now() < this.#nextSurveyAt) return;
     const deadline = scheduler.now() + SURVEY_TIMEOUT_MS;
     this.#survey = survey$(channel, scheduler, view, NO_CHANGES, deadline).subscribe({
-      next: ({ stranded }) => {
-        this.#surveyed = stranded;
+      next: (survey) => {
+        this.#surveyed = survey.stranded;
         this.#update();
+        this.onSurvey(survey);
         if (this.#groups.size === 0) this.#nextSurveyAt = scheduler.now() + RECHECK_INTERVAL_MS;
       },
       // The channel fails only if the node has stopped.
@@ -51,6 +58,7 @@ export class StrandedGroupMonitor {
   }
 
   #update(): void {
-    this.#groups = new Map([...(this.#surveyed ?? this.#suspected)].filter(([name]) => this.#suspected.has(name)));
+    const isSuspect = (name: string): boolean => this.#suspected.has(name) || this.#pending.includes(name);
+    this.#groups = new Map([...(this.#surveyed ?? this.#suspected)].filter(([name]) => isSuspect(name)));
   }
 }

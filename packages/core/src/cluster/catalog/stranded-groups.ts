@@ -14,7 +14,9 @@ export const findStrandedGroups = (catalogs: ReadonlyMap<string, Catalog>, leavi
   const stranded = new Map<string, StrandedGroup>();
   const reports = [...catalogs.values()].flatMap(({ formation }) => formation ?? []);
   const former = new Set(reports.flatMap(({ formerMembers }) => formerMembers));
-  if (former.size === 0) return stranded;
+  const pending = new Set(reports.flatMap(({ start }) => start?.pending ?? []));
+  const prevented = new Set(reports.flatMap(({ start }) => start?.prevented ?? []));
+  if (former.size === 0 && prevented.size === 0) return stranded;
   const groups = hostsByGroup(catalogs);
   const members = membersOf(groups);
   // A node that has left all reported groups may still be a member of one that no responding node runs.
@@ -28,11 +30,21 @@ export const findStrandedGroups = (catalogs: ReadonlyMap<string, Catalog>, leavi
     if (!mayBeUnformed(hosts)) continue;
     const voters = new Set([...hosts.values()].flatMap(({ unformed }) => unformed?.voters ?? []));
     const removed = [...voters].filter((node) => isRemoved(node) && !hosts.has(node)).sort();
+    if (prevented.has(name)) {
+      stranded.set(name, { removed, silent: [], isUnformed: true, startsByItself: true, reason: startReason(name, members, catalogs) });
+      continue;
+    }
     if (removed.length === 0) continue;
     // An initial voter may be a member of this group alone.
     const required = [...new Set([...members, ...[...voters].filter((node) => !removed.includes(node))])];
     const silent = [...new Set([...required, ...otherMembers])].filter((node) => !catalogs.has(node));
     const doubt = silent.length > 0 ? `no response from ${silent.join(', ')}` : doubtAbout(name, hosts, removed, required, catalogs);
+    // If a doubt remains although all members run the group, only the operator can know whether it is new.
+    if (pending.has(name) && (doubt === undefined || awaitedBy(name, members, catalogs).length > 0)) {
+      const reason = startReason(name, members, catalogs);
+      stranded.set(name, { removed, silent, isUnformed: doubt === undefined, startsByItself: true, reason });
+      continue;
+    }
     const cause = `waits for ${removed.join(', ')}, which ${removed.length === 1 ? 'was' : 'were'} removed from the cluster`;
     const reason =
       doubt === undefined
@@ -62,6 +74,17 @@ const doubtAbout = (
   // Voters that were removed may have formed the group while the remaining ones were still waiting for a reply.
   const registered = new Set([...hosts.values()].flatMap(({ unformed }) => unformed?.registered ?? []));
   return removed.every((node) => registered.has(node)) ? `it has run on ${removed.join(', ')}` : undefined;
+};
+
+const awaitedBy = (name: string, members: readonly string[], catalogs: ReadonlyMap<string, Catalog>): readonly string[] =>
+  members.filter((node) => !catalogs.get(node)?.formation?.start?.pending.includes(name));
+
+const startReason = (name: string, members: readonly string[], catalogs: ReadonlyMap<string, Catalog>): string => {
+  const awaited = awaitedBy(name, members, catalogs);
+  const start = `this group has not started. It starts on the current members (${members.join(', ')})`;
+  return awaited.length === 0
+    ? start
+    : `${start} once they all run it. Deploy it on ${awaited.join(', ')}, and start or remove any that is down`;
 };
 
 const remedyFor = (members: readonly string[]): string =>

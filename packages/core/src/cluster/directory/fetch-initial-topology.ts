@@ -26,7 +26,7 @@ import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { TopologyResponse } from '../messages/directory.js';
 import { StartupChannel } from './startup-channel.js';
 
-/** Max time in ms to keep trying the join addresses. With `foundWith` there is no limit, since the founders need this node's answer. */
+/** Max time in ms to keep trying the join addresses. It applies only to clients and development setups. */
 const JOIN_TIMEOUT_MS = 30_000;
 /** Max time in ms to wait for one node's reply. */
 const REPLY_TIMEOUT_MS = 5_000;
@@ -55,8 +55,8 @@ export interface JoinComponents {
 export const fetchTopology$ = (parts: JoinComponents): Observable<JoinReply> =>
   defer(() => {
     const { identity, transport, scheduler, logger } = parts;
-    const { self, called = self, join = [], foundWith, onJoinFailure } = identity;
-    let deadline = (foundWith ?? onJoinFailure) === undefined ? scheduler.now() + JOIN_TIMEOUT_MS : Number.POSITIVE_INFINITY;
+    const { self, called = self, join = [], init, onJoinFailure } = identity;
+    let deadline = (init ?? onJoinFailure) === undefined ? scheduler.now() + JOIN_TIMEOUT_MS : Number.POSITIVE_INFINITY;
     const failures = new Map<string, string>();
     const reportFailures = (): void => onJoinFailure?.([...failures.values()]);
     const recordFailure = (at: string, error: Error): void => {

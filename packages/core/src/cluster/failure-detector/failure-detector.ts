@@ -56,6 +56,8 @@ export const aliveUntil = (at: number, extensionMs: number, busySince: number): 
  * heartbeats are rarer still (`ReadReplicas`).
  */
 export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> {
+  /** The state that this node reports as `NodeHeartbeat.isDrained`. */
+  isDrained = false;
   readonly #peers = new Map<string, PeerState>();
   readonly #incarnation: number;
   #nextHeartbeatAt = Number.POSITIVE_INFINITY;
@@ -98,16 +100,16 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   lastHeartbeat(node: string): NodeHeartbeat | undefined {
     const peer = this.#peer(node);
     if (peer?.heartbeat === undefined || peer.extensionMs === 0) return peer?.heartbeat;
-    return { incarnation: peer.heartbeat.incarnation, at: this.#aliveUntil(peer, peer.heartbeat) };
+    return { ...peer.heartbeat, at: this.#aliveUntil(peer, peer.heartbeat) };
   }
 
   /**
    * Returns a peer's last heartbeat, so that the caller can evaluate liveness later: the id of the peer's current run, the arrival time,
    * and the extra ms for which it stays valid because the peer is idle.
    */
-  lastHeartbeatOf(node: string): readonly [incarnation: number, at: number, extensionMs: number] | undefined {
+  lastHeartbeatOf(node: string): readonly [incarnation: number, at: number, extensionMs: number, isDrained: boolean] | undefined {
     const peer = this.#peer(node);
-    return peer?.heartbeat && [peer.heartbeat.incarnation, peer.heartbeat.at, peer.extensionMs];
+    return peer?.heartbeat && [peer.heartbeat.incarnation, peer.heartbeat.at, peer.extensionMs, peer.heartbeat.isDrained === true];
   }
 
   slowSyncMsOf(node: string): number {
@@ -143,13 +145,13 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     return Math.max(this.#timerLagMs, this.context.now() - this.#nextHeartbeatAt);
   }
 
-  nodeHeartbeat({ incarnation, pause, busy, slowSyncMs = 0, format }: HeartbeatMessage, { node }: Address): void {
+  nodeHeartbeat({ incarnation, pause, busy, slowSyncMs = 0, format, isDrained }: HeartbeatMessage, { node }: Address): void {
     const peer = this.#peer(node);
     if (peer === undefined) return;
     const before = peer.heartbeat;
     const at = this.context.now();
     const aliveUntil = before && this.#aliveUntil(peer, before);
-    peer.heartbeat = { incarnation, at };
+    peer.heartbeat = isDrained ? { incarnation, at, isDrained } : { incarnation, at };
     peer.extensionMs = Math.max(0, pause - HEARTBEAT_INTERVAL_MS);
     peer.busy = busy;
     peer.slowSyncMs = slowSyncMs;
@@ -244,6 +246,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
       busy: this.#busyState,
       slowSyncMs: this.context.slowSyncMs?.(this.context.self.node) || undefined,
       format: NEWEST_FORMAT,
+      ...(this.isDrained && { isDrained: true }),
     });
   }
 

@@ -5,7 +5,7 @@ import type { Effects } from '../../actor/effect.js';
 import { react } from '../../actor/react.js';
 import type { Role } from '../../actor/role.js';
 import { EagerCheckpointer } from '../../consensus/eager-checkpointer.js';
-import { ANNOUNCER, type AnnouncerMessage, type RivalFound, type RivalRecorded } from '../messages/announcer.js';
+import { ANNOUNCER, type AnnouncerMessage } from '../messages/announcer.js';
 import type { ClusterIdentity } from './cluster-identity.js';
 import type { BootstrapSet } from './founding-nodes.js';
 import { encodeIdentityRecord } from './stored-identity.js';
@@ -49,19 +49,6 @@ export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
     const { self } = this.context;
     for (const node of this.identity.takeDueUpdate())
       if (node !== self.node) this.effects.send(this.context.address(ANNOUNCER, node), { kind: 'clusterIdAnnouncement' });
-  }
-
-  /** Records the rival before the node fails. Otherwise a supervisor would restart the node, and it would serve until the next call. */
-  rivalFound({ addresses, error }: RivalFound): void {
-    this.effects.persist(encodeIdentityRecord(this.identity.bootstrapSet ?? new Map(), addresses), { kind: 'rivalRecorded', error });
-  }
-
-  rivalRecorded({ error }: RivalRecorded): void {
-    throw error;
-  }
-
-  rivalGone(): void {
-    this.#persist();
   }
 
   clusterIdWaitTimer(): void {

@@ -62,6 +62,8 @@ export interface InquiryTargets {
   readonly storedAddresses?: readonly string[];
   /** Tracks the nodes that must answer. */
   readonly rollCall?: RollCall | undefined;
+  /** Emits when the roll call must begin again. */
+  readonly restart$?: Observable<void>;
   /** False if the inquiry need not last `INQUIRY_MS`. */
   readonly listens?: boolean;
 }
@@ -97,6 +99,12 @@ export class ClusterInquiry {
     const { transport, scheduler } = this.components;
     return merge(
       this.#channel.received$.pipe(filter(({ from, message }) => message.kind === 'topologyResponse' && this.#accept(from, message))),
+      (this.targets.restart$ ?? EMPTY).pipe(
+        tap(() => {
+          this.targets.rollCall?.restart();
+          this.#askAll();
+        }),
+      ),
       transport.status$.pipe(
         tap((status) => status.status === 'connected' && this.#add(status.node)),
         ignoreElements(),

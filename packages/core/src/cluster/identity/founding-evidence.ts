@@ -6,43 +6,39 @@ import { votersOf } from './known-voters.js';
 /** A row of the table in `founding-decision.ts`, with the facts that selected it. */
 export type Evidence =
   | { readonly kind: 'lostOnlyVoter' | 'cluster' | 'otherData'; readonly report: ClusterReport }
-  | { readonly kind: 'silence' | 'restoredPeer' | 'emptyButForbidden' | 'empty'; readonly report?: undefined };
+  | { readonly kind: 'silence' | 'initialized' | 'empty'; readonly report?: undefined };
 
 /** The node that evaluates an inquiry. */
 export interface Inquirer {
   readonly self: string;
-  /** The ids of the node's own cluster, if it has one. */
-  readonly ownIds?: readonly string[];
-  /** Absent without `foundWith`. */
+  /** True if this node was asked to found a cluster. */
+  readonly isInitialized: boolean;
+  /** Absent in a development setup. */
   readonly conditions?: FoundingConditions | undefined;
 }
 
 export interface FoundingConditions {
-  /** The other nodes that must answer. They include the initial voters. */
-  readonly listed: readonly string[];
   readonly initialVoters: readonly string[];
   /** The groups with a log that begin on all initial nodes. */
   readonly logs: readonly string[];
-  readonly forbidsEmpty: boolean;
 }
 
 /** Selects the row of the decision table. */
-export const evidenceOf = ({ reports, isComplete }: InquiryProgress, inquirer: Inquirer): Evidence => {
-  const { self, conditions } = inquirer;
+export const evidenceOf = ({ reports, isComplete }: InquiryProgress, { self, isInitialized, conditions }: Inquirer): Evidence => {
   const formed = reports.filter(
     (report) => report.clusterId !== undefined || report.groups.length > 0 || (conditions !== undefined && report.isLegacy),
   );
   // Only a member proves that a cluster exists. A client may have outlived its cluster.
-  const claims = formed.filter((report) => membersIn(report).includes(report.by) && countsInquirer(report, inquirer));
+  const claims = formed.filter((report) => membersIn(report).includes(report.by) && hasBelongedTo(report, self));
   const orphaned = claims.find(({ founders, groups }) => isOnly(self, votersOf(topologyOf(founders), groups)));
   if (orphaned !== undefined) return { kind: 'lostOnlyVoter', report: orphaned };
   const joinable = claims.find((report) => conditions === undefined || preventsRefounding(report, conditions));
   if (joinable !== undefined) return { kind: 'cluster', report: joinable };
-  const other = claims[0] ?? formed.find(({ by }) => conditions?.listed.includes(by));
+  const other = claims[0] ?? formed.find(({ by }) => conditions?.initialVoters.includes(by));
   if (other !== undefined) return { kind: 'otherData', report: other };
   if (!isComplete) return { kind: 'silence' };
-  if (reports.some(({ by, data }) => data?.isRestored && conditions?.initialVoters.includes(by))) return { kind: 'restoredPeer' };
-  return { kind: conditions?.forbidsEmpty ? 'emptyButForbidden' : 'empty' };
+  const isPeerFounding = reports.some(({ by, data }) => (data?.isRestored || data?.isFounder) && conditions?.initialVoters.includes(by));
+  return { kind: isInitialized || isPeerFounding ? 'initialized' : 'empty' };
 };
 
 export const isOnly = (node: string, nodes: readonly string[]): boolean => nodes.length === 1 && nodes[0] === node;
@@ -51,12 +47,9 @@ const foundersIn = ({ founders }: ClusterReport): readonly string[] => founders.
 
 export const membersIn = (report: ClusterReport): readonly string[] => membersOf(foundersIn(report), report.groups);
 
-/** A founder that was removed still belongs to its former cluster, unless it has a cluster of its own. */
-const countsInquirer = (report: ClusterReport, { self, ownIds }: Inquirer): boolean => {
-  const isMember = membersIn(report).includes(self);
-  if (ownIds === undefined) return isMember || foundersIn(report).includes(self);
-  return isMember && report.clusterId !== undefined && !ownIds.includes(report.clusterId);
-};
+/** A founder that was removed still belongs to its former cluster. */
+const hasBelongedTo = (report: ClusterReport, node: string): boolean =>
+  membersIn(report).includes(node) || foundersIn(report).includes(node);
 
 /**
  * True if emptied initial voters that join on this report cannot form a group again among themselves. Either the report shows that the

@@ -1,26 +1,21 @@
-import { concatMap, defer, EMPTY, exhaustMap, filter, finalize, map, Observable, of, take, timer } from 'rxjs';
+import { concatMap, defer, EMPTY, finalize, map, type Observable, of, Subject, timer } from 'rxjs';
 import type { Random } from '../../actor/random.js';
 import type { FoundingWait } from '../../api/node-status.js';
 import type { Recovered } from '../../storage/storage.js';
-import { addressesOfKind } from '../../transport/dual-address.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import { isSameTopology, topologyOf } from '../../wiring/topology.js';
 import { fetchTopology$, type JoinComponents, type JoinReply } from '../directory/fetch-initial-topology.js';
-import { membersOf } from '../directory/group-member-index.js';
 import { type InitialTopology, resolveInitialTopology, withTopology } from '../directory/initial-topology.js';
 import { StartupChannel } from '../directory/startup-channel.js';
-import type { RivalFound } from '../messages/announcer.js';
-import type { ClusterIdentity } from './cluster-identity.js';
 import { ClusterInquiry, type ClusterReport, INQUIRY_MS, type InquiryTargets } from './cluster-inquiry.js';
 import { type Decision, decide, type LocalData } from './founding-decision.js';
-import { evidenceOf, type FoundingConditions, type Inquirer, isOnly, membersIn } from './founding-evidence.js';
-import { formatClusterIds } from './founding-nodes.js';
+import { evidenceOf, type FoundingConditions, isOnly, membersIn } from './founding-evidence.js';
 import { JOINER_WAIT, restoredBesideClusterError, stopError, waitOf } from './founding-text.js';
 import { votersOf } from './known-voters.js';
 import { refuseMissingJoin$ } from './refuse-missing-join.js';
 import { RollCall } from './roll-call.js';
-import { dataAtFirstStart, storedBootstrapSet, storedRivalAddresses } from './stored-identity.js';
+import { dataAtFirstStart } from './stored-identity.js';
 
 interface GuardComponents extends JoinComponents {
   readonly random: Random;
@@ -34,13 +29,23 @@ interface Outcome {
   readonly report: ClusterReport | undefined;
 }
 
-/**
- * Gathers the evidence for the table in `founding-decision.ts`, and carries out its decision. (`docs/membership.md`)
- *
- * A rival is another cluster of the same name that counts this node as a member.
- */
+/** Gathers the evidence for the table in `founding-decision.ts`, and carries out its decision. (`docs/reference/membership.md`) */
 export class FoundingGuard {
-  constructor(private readonly components: GuardComponents) {}
+  #isInitialized: boolean;
+  readonly #initialized$ = new Subject<void>();
+
+  constructor(private readonly components: GuardComponents) {
+    this.#isInitialized = components.identity.init !== false;
+  }
+
+  /** Lets this run of the node found a cluster, unless it has or finds one. Returns false if the node is not an initial voter. */
+  init(): boolean {
+    const { self, topology } = this.components.identity;
+    if (!votersOf(topology, []).includes(self)) return false;
+    this.#isInitialized = true;
+    this.#initialized$.next();
+    return true;
+  }
 
   /**
    * Runs before the node has any actors. Emits the topology of the cluster that the node founds, joins or already has. Fails with
@@ -60,37 +65,13 @@ export class FoundingGuard {
       });
       return initial$.pipe(
         concatMap((initial) => refuseMissingJoin$(initial, groups, this.components)),
-        concatMap((initial) => (data === undefined ? this.#restart$(initial, recovered) : this.#firstStart$(initial, data, groups))),
+        concatMap((initial) => (data === undefined ? of(initial) : this.#firstStart$(initial, data, groups))),
         finalize(() => {
           answering.unsubscribe();
           onWait(undefined);
         }),
       );
     });
-  }
-
-  /** Emits once if a rival calls, and this node must stop for it. */
-  watch$(clusterIdentity: ClusterIdentity, members: () => readonly string[]): Observable<RivalFound> {
-    const { self } = this.components.identity;
-    const stopsForRival = (): boolean => decide(this.#ownData(members()), 'cluster') === 'stop';
-    const foreignCallers$ = new Observable<string>((subscriber) => {
-      clusterIdentity.onForeignCaller = (node) => subscriber.next(node);
-    });
-    return foreignCallers$.pipe(
-      filter(stopsForRival),
-      exhaustMap((node) =>
-        this.#inquire$('ownAlone', { nodes: [node] }, { self, ownIds: formatClusterIds(clusterIdentity.bootstrapSet ?? new Map()) }),
-      ),
-      concatMap(({ decision, report }) => (decision === 'stop' && report !== undefined && stopsForRival() ? of(report) : EMPTY)),
-      take(1),
-      map((rival) => ({
-        kind: 'rivalFound',
-        addresses: rival.places
-          .filter(({ node }) => node !== self)
-          .flatMap(({ at }) => addressesOfKind(at, this.components.transport.kind)),
-        error: stopError(self, 'ownAlone', rival),
-      })),
-    );
   }
 
   #fetchTopology$(data: LocalData | undefined): Observable<JoinReply> {
@@ -105,23 +86,11 @@ export class FoundingGuard {
     );
   }
 
-  /** A node that has run before asks only a rival that has stopped it. */
-  #restart$(initial: InitialTopology, recovered: Recovered): Observable<InitialTopology> {
-    const { self, topology, seeds = [] } = initial.identity;
-    const storedAddresses = storedRivalAddresses(recovered);
-    if (storedAddresses === undefined) return of(initial);
-    const data = this.#ownData(membersOf(topology.nodes, initial.before?.groups ?? []));
-    const ownIds = formatClusterIds(storedBootstrapSet(recovered) ?? new Map());
-    return this.#inquire$(data, { addresses: { seeds }, storedAddresses }, { self, ownIds }).pipe(
-      map((outcome) => this.#carryOut(outcome, data, initial)),
-    );
-  }
-
   #firstStart$(initial: InitialTopology, data: LocalData, groups: readonly ResolvedGroup[]): Observable<InitialTopology> {
-    const { transport, logger, random } = this.components;
-    const { self, topology, join, seeds = [], foundWith } = initial.identity;
+    const { transport, random } = this.components;
+    const { self, topology, join, seeds = [], init } = initial.identity;
     const isVoter = votersOf(topology, []).includes(self);
-    if (data === 'nothing' && foundWith !== undefined && join === undefined && isAddedFounder(initial.identity, groups))
+    if (data === 'nothing' && init !== undefined && join === undefined && isAddedFounder(initial.identity, groups))
       return this.#awaitMember$(initial);
     // The voters may have founded the cluster of a restored non-voter already. Only `ClusterIdentity` can recognize that cluster.
     if (join !== undefined || !topology.nodes.includes(self) || (data === 'restored' && !isVoter)) return of(initial);
@@ -133,54 +102,54 @@ export class FoundingGuard {
     const conditions = isVoter ? conditionsOf(initial.identity, groups) : undefined;
     if (!listens && conditions === undefined) return of(initial);
 
-    if (conditions === undefined) logger.info(`waits ${INQUIRY_MS / 1000} s before it founds a cluster, in case it already belongs to one`);
-    const added = typeof foundWith === 'object' ? foundWith.filter(({ node }) => !topology.nodes.includes(node)) : [];
+    const others = conditions?.initialVoters.filter((node) => node !== self);
     const targets = {
-      nodes: [...topology.nodes, ...added.map(({ node }) => node)],
-      addresses: { seeds, foundWith: added.flatMap(({ at }) => at ?? []) },
-      rollCall: conditions && new RollCall(conditions.listed, random.uint32()),
+      nodes: topology.nodes,
+      addresses: { seeds },
+      rollCall: others && new RollCall(others, random.uint32()),
+      // Answers from before the request may be outdated.
+      restart$: this.#initialized$,
       listens,
     };
-    return this.#inquire$(data, targets, { self, conditions }).pipe(
+    return this.#inquire$(data, targets, conditions).pipe(
       map((outcome) => this.#carryOut(outcome, data, { ...initial, isFounding: conditions !== undefined })),
     );
   }
 
-  /**
-   * Waits until a member has reported whether it knows this node with other data. If `foundWith` is a list, the wait ends with the inquiry,
-   * because the program may start the founders only after this node.
-   */
+  /** Waits until a member has reported whether it knows this node with other data. */
   #awaitMember$(initial: InitialTopology): Observable<InitialTopology> {
-    const { topology, seeds = [], foundWith } = initial.identity;
+    const { topology, seeds = [] } = initial.identity;
     const targets = { nodes: topology.nodes, addresses: { seeds }, rollCall: new RollCall([], this.components.random.uint32()) };
-    const outcome$ = new ClusterInquiry(this.components, targets).until$(({ reports, isComplete }) => {
-      const reply = reports.find((report) => membersIn(report).includes(report.by));
-      if (reply !== undefined) return { ...initial, reply };
-      return isComplete && foundWith !== 'none' ? initial : undefined;
-    });
-    return foundWith === 'none' ? this.#asJoiner$(outcome$) : outcome$;
+    return this.#asJoiner$(
+      new ClusterInquiry(this.components, targets).until$(({ reports }) => {
+        const reply = reports.find((report) => membersIn(report).includes(report.by));
+        return reply && { ...initial, reply };
+      }),
+    );
   }
 
   /** Reports the wait for `replies$`, if it has no time limit. */
   #asJoiner$<T>(replies$: Observable<T>): Observable<T> {
     const { identity, scheduler, onWait } = this.components;
-    const reporting = (identity.foundWith === undefined ? EMPTY : timer(INQUIRY_MS, scheduler)).subscribe(() => onWait(JOINER_WAIT));
+    const reporting = (identity.init === undefined ? EMPTY : timer(INQUIRY_MS, scheduler)).subscribe(() => onWait(JOINER_WAIT));
     return replies$.pipe(finalize(() => reporting.unsubscribe()));
   }
 
   /** Emits the first decision other than `wait`. */
-  #inquire$(data: LocalData, targets: InquiryTargets, inquirer: Inquirer): Observable<Outcome> {
-    const { scheduler, onWait } = this.components;
+  #inquire$(data: LocalData, targets: InquiryTargets, conditions: FoundingConditions | undefined): Observable<Outcome> {
+    const { identity, scheduler, onWait } = this.components;
     const { rollCall } = targets;
     let round = { number: rollCall?.round, since: scheduler.now() };
     return new ClusterInquiry(this.components, targets).until$((progress) => {
-      const evidence = evidenceOf(progress, inquirer);
+      // A node without a vote founds nothing, and learns the cluster id from the voters.
+      const isInitialized = this.#isInitialized || conditions === undefined;
+      const evidence = evidenceOf(progress, { self: identity.self, isInitialized, conditions });
       const decision = decide(data, evidence.kind);
       if (decision !== 'wait') return { decision, report: evidence.report };
       if (round.number !== rollCall?.round) round = { number: rollCall?.round, since: scheduler.now() };
       // Name the missing nodes only once they have had time to answer.
-      if (rollCall !== undefined && scheduler.now() - round.since >= INQUIRY_MS)
-        onWait(waitOf(evidence, rollCall.missing, inquirer.conditions));
+      if (rollCall !== undefined && (evidence.kind === 'empty' || scheduler.now() - round.since >= INQUIRY_MS))
+        onWait(waitOf(evidence, rollCall.missing, data === 'nothing' && !isInitialized));
       return undefined;
     });
   }
@@ -196,21 +165,14 @@ export class FoundingGuard {
     const before = { places, groups };
     return { identity: withTopology(identity, topologyOf(founders), before), before, isFetched: true, reply: report };
   }
-
-  #ownData(members: readonly string[]): LocalData {
-    return isOnly(this.components.identity.self, members) ? 'ownAlone' : 'ownShared';
-  }
 }
 
 /** True if the node is not one of the cluster's initial nodes, but an initial member of a group. */
 const isAddedFounder = ({ self, topology, joins = false }: NodeIdentity, groups: readonly ResolvedGroup[]): boolean =>
   joins && !topology.nodes.includes(self) && groups.some((each) => each.topology.nodes.includes(self));
 
-const conditionsOf = ({ self, topology, foundWith }: NodeIdentity, groups: readonly ResolvedGroup[]): FoundingConditions | undefined => {
-  if (foundWith === undefined) return undefined;
-  const initialVoters = votersOf(topology, []);
-  const listed = new Set([...initialVoters, ...(foundWith === 'none' ? [] : foundWith.map(({ node }) => node))]);
-  listed.delete(self);
+const conditionsOf = ({ topology, init }: NodeIdentity, groups: readonly ResolvedGroup[]): FoundingConditions | undefined => {
+  if (init === undefined) return undefined;
   const logs = groups.filter((each) => each.protocol.changesMembers === 'by call' && isSameTopology(each.topology, topology));
-  return { listed: [...listed], initialVoters, logs: logs.map(({ group }) => group.name), forbidsEmpty: foundWith === 'none' };
+  return { initialVoters: votersOf(topology, []), logs: logs.map(({ group }) => group.name) };
 };

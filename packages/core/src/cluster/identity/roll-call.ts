@@ -21,6 +21,13 @@ export class RollCall {
     return this.nodes.every((node) => this.#current.has(node) && this.#current.get(node) === this.#previous.get(node));
   }
 
+  /** Discards all answers. */
+  restart(): void {
+    this.#previous = new Map();
+    this.#current = new Map();
+    this.round++;
+  }
+
   /** Records the id of a node's data directory, from its answer in this round. Returns true if that begins another round. */
   record(node: string, generation: string): boolean {
     this.#current.set(node, generation);

@@ -1,7 +1,4 @@
-import { ByteReader } from '../../encoding/byte-reader-writer.js';
-import { concatBytes } from '../../encoding/concat-bytes.js';
 import { decodeField, encodeField } from '../../encoding/field-bytes.js';
-import { list, text } from '../../encoding/field-codecs.js';
 import type { Recovered } from '../../storage/storage.js';
 import { lastRecordOf } from '../../storage/with-last-records.js';
 import { ANNOUNCER } from '../messages/announcer.js';
@@ -12,16 +9,11 @@ import { RESTORE_ROLE, restoreManifestIn } from './restore-mark.js';
 /** Storage key of the role that persists the cluster id. */
 export const IDENTITY_KEY = `${NODES}/${ANNOUNCER}`;
 
-/** Storage key of the groups whose data the node may have lost. No actor owns it, and releases up to 0.10 keep it without reading it. */
+/** Storage key of the groups that the node must not found. No actor owns it, and releases up to 0.10 keep it without reading it. */
 export const LOST_GROUPS_KEY = `${NODES}/lost-groups`;
 
-const addressesField = list(text, 1);
-
-/** Encodes the founding nodes and, if a rival cluster has stopped this node, that cluster's addresses, which releases up to 0.7 ignore. */
-export const encodeIdentityRecord = (bootstrapSet: BootstrapSet, rivalAddresses?: readonly string[]): Uint8Array => {
-  const founding = encodeField(bootstrapSetField, bootstrapSet);
-  return rivalAddresses === undefined ? founding : concatBytes([founding, encodeField(addressesField, rivalAddresses)]);
-};
+/** Encodes the founding nodes. Releases 0.8 to 0.14 may have appended the addresses of another cluster, which readers ignore. */
+export const encodeIdentityRecord = (bootstrapSet: BootstrapSet): Uint8Array => encodeField(bootstrapSetField, bootstrapSet);
 
 /** Undefined if the data predates cluster ids. Throws `MalformedError`. */
 export const storedBootstrapSet = (recovered: Pick<Recovered, 'roles'>): BootstrapSet | undefined => {
@@ -43,13 +35,4 @@ export const dataAtFirstStart = ({ roles }: Pick<Recovered, 'roles'>): 'nothing'
 export const restoredGenerations = (recovered: Pick<Recovered, 'roles'>): ReadonlyMap<string, string> | undefined => {
   const manifest = restoreManifestIn(recovered);
   return manifest !== undefined || dataAtFirstStart(recovered) === 'restored' ? new Map(manifest?.generations) : undefined;
-};
-
-/** Returns the addresses of the rival cluster that has stopped this node, or undefined if none has. Throws `MalformedError`. */
-export const storedRivalAddresses = (recovered: Pick<Recovered, 'roles'>): readonly string[] | undefined => {
-  const last = lastRecordOf(recovered.roles.get(IDENTITY_KEY));
-  if (last === undefined) return undefined;
-  const reader = new ByteReader(last);
-  bootstrapSetField.read(reader);
-  return reader.remaining > 0 ? addressesField.read(reader) : undefined;
 };

@@ -26,27 +26,7 @@ export interface ClusterIdWaitTimer {
   readonly kind: 'clusterIdWaitTimer';
 }
 
-/** A node-local message: another cluster of the same name counts this node as a member, so the node must fail with `error`. */
-export interface RivalFound {
-  readonly kind: 'rivalFound';
-  /** The addresses of the other members of that cluster. */
-  readonly addresses: readonly string[];
-  readonly error: Error;
-}
-
-/** A node-local message: the addresses of `RivalFound` are durable. */
-export interface RivalRecorded {
-  readonly kind: 'rivalRecorded';
-  readonly error: Error;
-}
-
-/** A node-local message: the cluster that stopped this node has not answered since the restart, and is no longer on record. */
-export interface RivalGone {
-  readonly kind: 'rivalGone';
-}
-
-export type AnnouncerMessage =
-  RivalFound | RivalRecorded | RivalGone | ClusterIdAnnouncement | ClusterIdUpdate | ClusterIdWaitTimer | CheckpointDurable;
+export type AnnouncerMessage = ClusterIdAnnouncement | ClusterIdUpdate | ClusterIdWaitTimer | CheckpointDurable;
 
 export const announcerWire: Readonly<Record<'clusterIdAnnouncement', MessageCodec>> = {
   clusterIdAnnouncement: { ...message<ClusterIdAnnouncement>('clusterIdAnnouncement', {}), isAcceptedFromAnyCluster: true },

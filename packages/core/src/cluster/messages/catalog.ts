@@ -57,6 +57,18 @@ export interface FormationReport {
   readonly formerMembers: readonly string[];
   /** The added members that lack a role. `initialMembers` would give them every role. */
   readonly restrictedMembers: readonly string[];
+  /** Releases up to 0.14 do not send it, and ignore its bytes. */
+  readonly start?: StartReport | undefined;
+}
+
+/** A node's part in starting new groups on the current members (`planGroupStart`). */
+export interface StartReport {
+  /** The id of the node's data directory. */
+  readonly generation: string;
+  /** The unformed groups that a log could start. */
+  readonly pending: readonly string[];
+  /** Those of them that cannot form on the initial nodes, because this initial voter has never agreed to that. */
+  readonly prevented: readonly string[];
 }
 
 export interface UnformedGroup {
@@ -141,6 +153,7 @@ const formation = trailing(
     retiredGroups: names,
     formerMembers: names,
     restrictedMembers: names,
+    start: trailing(structure<StartReport>({ generation: ascii, pending: names, prevented: names })),
   }),
 );
 
@@ -174,8 +187,8 @@ export const catalogWire: Readonly<Record<(CatalogRequest | CatalogResponse)['ki
 };
 
 /**
- * A group that no responding node has seen formed, and whose initial voters include a node that was removed from the cluster. If it is new,
- * it never forms, because that needs every initial voter once. (`RULES.md` §10)
+ * A group that no responding node has seen formed, and whose initial voters include a node that was removed from the cluster, or one
+ * that prevents its formation. If it is new, it never forms, because that needs every initial voter once. (`RULES.md` §10)
  */
 export interface StrandedGroup {
   /** The initial voters that were removed. */
@@ -184,6 +197,8 @@ export interface StrandedGroup {
   readonly silent: readonly string[];
   /** True if the group is proven never to have formed, so that it holds no data. */
   readonly isUnformed: boolean;
+  /** True if a log starts the group on the current members, once it is proven unformed and they all run it. */
+  readonly startsByItself?: boolean;
   /** The cause and its remedy. */
   readonly reason: string;
 }

@@ -83,7 +83,7 @@ export interface DataReport {
   readonly generation: string;
   /** True if the data was restored, and has no cluster id yet. */
   readonly isRestored: boolean;
-  /** True if the cluster id was created with this data directory. */
+  /** True if the cluster id was created with this data directory, or if the sender is founding a cluster that has no id yet. */
   readonly isFounder: boolean;
   /**
    * Set if the sender knows data of the requester: the generation with which the requester founded the cluster, or else '' if it has

@@ -1,4 +1,4 @@
-import { index, message, oneOf, u32, withLater } from '../../encoding/field-codecs.js';
+import { flag, index, message, oneOf, u32, withLater } from '../../encoding/field-codecs.js';
 import type { GroupWire } from '../../transport/frame-codec.js';
 
 /** Name of the built-in group of the nodes' failure detectors. No program's group can have this name. */
@@ -21,6 +21,8 @@ export interface HeartbeatMessage {
   readonly slowSyncMs?: number | undefined;
   /** The newest log format that the sender reads. Releases up to 0.13 do not send it. */
   readonly format?: number | undefined;
+  /** Absent unless the sender is drained. */
+  readonly isDrained?: boolean | undefined;
 }
 
 /** Local timer: send the next heartbeats, and check for silent peers. */
@@ -28,9 +30,11 @@ export interface HeartbeatTimer {
   readonly kind: 'nodeHeartbeatTimer';
 }
 
-const nodeHeartbeat = withLater<Omit<HeartbeatMessage, 'slowSyncMs' | 'format'>, Pick<HeartbeatMessage, 'slowSyncMs' | 'format'>>(
+type LaterField = 'slowSyncMs' | 'format' | 'isDrained';
+
+const nodeHeartbeat = withLater<Omit<HeartbeatMessage, LaterField>, Pick<HeartbeatMessage, LaterField>>(
   message('nodeHeartbeat', { incarnation: u32, pause: u32, busy: oneOf<BusyState>('nobody', 'another node', 'this node') }),
-  { slowSyncMs: index, format: u32 },
+  { slowSyncMs: index, format: u32, isDrained: flag },
 );
 
 /** Wire definition of the heartbeat group. */

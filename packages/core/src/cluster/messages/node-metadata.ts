@@ -15,6 +15,8 @@ export interface MetadataRequest {
   readonly wantsFormatReadiness?: boolean | undefined;
   /** The groups for whose legacy logs the sender waits. Requests `switchableGroups`. */
   readonly legacyGroups?: readonly string[] | undefined;
+  /** True to request `secrets` and `droppedSecrets`. */
+  readonly wantsSecrets?: boolean | undefined;
 }
 
 /** The reply to `MetadataRequest`. It also serves as a memory report. */
@@ -29,6 +31,9 @@ export interface MetadataResponse {
   readonly isReadyToSwitchFormat?: boolean | undefined;
   /** Those of the request's `legacyGroups` that have switched, or may. Releases up to 0.14 do not send it. (`RULES.md` §16) */
   readonly switchableGroups?: readonly string[] | undefined;
+  /** The sender's `SecretHistory`. Sent only on request, and by a node that has a secret. */
+  readonly secrets?: readonly string[] | undefined;
+  readonly droppedSecrets?: readonly string[] | undefined;
 }
 
 /** A node-local message that makes the metadata role ask these nodes for their metadata (`remark`) again. */
@@ -38,6 +43,7 @@ export interface RefreshMetadata {
   readonly wantsAdminAddress: true | undefined;
   readonly wantsFormatReadiness?: true;
   readonly legacyGroups?: readonly string[];
+  readonly wantsSecrets?: true;
 }
 
 /** A node-local message that makes the metadata role report this node's memory to these nodes. */
@@ -57,10 +63,18 @@ const request = withLater<MetadataRequest, Omit<MetadataRequest, 'kind'>>(messag
   wantsAdminAddress: flag,
   wantsFormatReadiness: flag,
   legacyGroups: list(text, 4),
+  wantsSecrets: flag,
 });
 const response = withLater<MetadataResponse, Omit<MetadataResponse, 'kind' | 'text'>>(
   message<Pick<MetadataResponse, 'kind' | 'text'>>('metadataResponse', { text }),
-  { adminAddress: text, isMemoryFull: flag, isReadyToSwitchFormat: flag, switchableGroups: list(text, 4) },
+  {
+    adminAddress: text,
+    isMemoryFull: flag,
+    isReadyToSwitchFormat: flag,
+    switchableGroups: list(text, 4),
+    secrets: list(text, 4),
+    droppedSecrets: list(text, 4),
+  },
 );
 
 /** Codecs of the request and reply that fetch a node's metadata string (its `remark` option). */

@@ -1,16 +1,15 @@
 import type { InitialTopology } from '../../cluster/directory/initial-topology.js';
+import { pendingStartOf } from '../../cluster/directory/started-groups.js';
 import { restoreManifestIn } from '../../cluster/identity/restore-mark.js';
 import { dataAtFirstStart, storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
 import type { GroupMembers } from '../../cluster/messages/directory.js';
 import { ignoredPartWarnings } from '../../deployment/check-group-parts.js';
 import { ConfigurationError } from '../../errors.js';
-import { processEnvironment } from '../../node-process.js';
 import type { Recovered } from '../../storage/storage.js';
-import type { Environment } from '../../text/secret-variable.js';
-import { ENVIRONMENT } from '../../transport/environment-token.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import { PARTITIONED } from '../../wiring/partitioned.js';
 import type { ResolvedGroup, WiredGroup } from '../../wiring/resolved-group.js';
+import { retiredGroupsIn } from '../../wiring/retired-groups.js';
 import type { StartupContext } from './startup-context.js';
 
 /** The program's groups, and what the node has stored about groups. */
@@ -34,10 +33,11 @@ export const checkStoredGroups = (
   const changed = initialTopology.before?.groups ?? [];
   const added = groups.filter(({ group: { name } }) => !storedGroups.has(name) && !changed.some(({ group }) => group === name));
   const retired = [...storedGroups].filter((name) => isPlainName(name) && !groups.some(({ group }) => group.name === name));
-  refuseRenamedGroups(self, added, retired, container.get(ENVIRONMENT, { optional: true }) ?? processEnvironment());
+  refuseRenamedGroups(self, added, retired, retiredGroupsIn(container));
   const followers = groups.filter(({ protocol }) => protocol.follows !== undefined);
+  const pending = pendingStartOf(groups, changed)?.groups ?? [];
   const warnings = [
-    ...added.flatMap((group) => removedAcceptorWarnings(group, changed)),
+    ...added.flatMap((each) => (pending.includes(each.group.name) ? [] : removedAcceptorWarnings(each, changed))),
     ...followers.flatMap((follower) => checkFollower(follower, { groups, storedGroups, changed })),
     ...unrestoredGroupWarnings(groups, recovered),
     ...ignoredPartWarnings(container, wired),
@@ -86,14 +86,18 @@ const unlistedWarnings = (name: string, assigned: string | undefined, { groups, 
  * Throws `ConfigurationError` (`RENAMED_GROUP`) if this node would found an empty group while it has data of one that the program lacks,
  * which is what a changed name looks like. `SYNOD_RETIRED_GROUPS` lists the groups that were removed on purpose.
  */
-const refuseRenamedGroups = (self: string, added: readonly ResolvedGroup[], unused: readonly string[], env: Environment): void => {
-  const retired = (env.SYNOD_RETIRED_GROUPS ?? '').split(',').map((name) => name.trim());
+const refuseRenamedGroups = (
+  self: string,
+  added: readonly ResolvedGroup[],
+  unused: readonly string[],
+  retired: readonly string[],
+): void => {
   const orphaned = unused.filter((name) => !retired.includes(name));
   const empty = added.filter(({ topology }) => topology.playing('acceptor').includes(self));
   if (orphaned.length === 0 || empty.length === 0) return;
   throw new ConfigurationError(
     'RENAMED_GROUP',
-    `this node has data of ${formatGroups(orphaned)}, which its program does not have, and none of ${formatGroups(empty.map(({ group }) => group.name))}, which would start empty. If a group was renamed, restore its old name: the data is still there. If you no longer need that data, set SYNOD_RETIRED_GROUPS=${[...retired.filter(Boolean), ...orphaned].join()}`,
+    `this node has data of ${formatGroups(orphaned)}, which its program does not have, and none of ${formatGroups(empty.map(({ group }) => group.name))}, which would start empty. If a group was renamed, restore its old name: the data is still there. If you no longer need that data, set SYNOD_RETIRED_GROUPS=${[...retired, ...orphaned].join()}`,
   );
 };
 

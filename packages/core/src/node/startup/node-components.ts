@@ -17,6 +17,8 @@ import { DiskMonitor } from '../../operations/monitoring/disk-monitor.js';
 import { EventReporter } from '../../operations/monitoring/event-reporter.js';
 import { MetricsRegistry } from '../../operations/monitoring/metrics-registry.js';
 import type { Storage } from '../../storage/storage.js';
+import type { ClusterSecret } from '../../text/cluster-secret.js';
+import { SECRETS } from '../../transport/secrets-key.js';
 import type { Transport } from '../../transport/transport.js';
 import { ACTOR_DECORATOR } from '../../wiring/decorate-actors.js';
 import {
@@ -61,6 +63,8 @@ export class NodeComponents {
     [...this.memoryReports.groups.values()].flatMap((group) => group.members()).map(({ node }) => node),
   );
   readonly certificates: CertificateMonitor;
+  /** The secrets of the transport and of the other ports. */
+  readonly secrets: readonly ClusterSecret[];
   /** The worker threads for groups; undefined if all groups run in this thread. */
   readonly threads: Threads | undefined;
 
@@ -81,6 +85,8 @@ export class NodeComponents {
     this.addresses = new AddressBook([...topology.nodes, self]);
     this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.eventReporter, this.tracer);
     this.services = new BackgroundServices(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
+    const ports = container.isBound(SECRETS) ? container.getAll<() => readonly ClusterSecret[]>(SECRETS) : [];
+    this.secrets = [...(this.transport[SECRETS] ?? []), ...ports.flatMap((secretsOf) => secretsOf())];
     this.memory = new NodeMemory(get(container, MEMORY), scheduler);
     this.memoryReports = new MemoryReports(self, this.memory, this.peers);
     const certificates = [

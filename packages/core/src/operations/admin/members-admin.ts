@@ -1,15 +1,19 @@
-import { defer, EMPTY, ignoreElements, lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
+import { defer, EMPTY, ignoreElements, lastValueFrom, map, type Observable, type SchedulerLike } from 'rxjs';
 import { inSubscriberContext } from '../../actor/async-context.js';
 import type { ChangeProgress, Member, Members } from '../../api/members.js';
 import type { ClosedNodeStatus } from '../../api/node-status.js';
 import type { CatalogChannel } from '../../cluster/catalog/catalog-channel.js';
 import { fixedMembers, GroupRefusedError } from '../../cluster/catalog/change-status.js';
 import { type ChangeContext, ClusterMembershipChange } from '../../cluster/catalog/cluster-membership-change.js';
+import { SURVEY_TIMEOUT_MS, type Survey, survey$ } from '../../cluster/catalog/collect-group-lists.js';
 import { DelegatedMembershipChanges } from '../../cluster/catalog/delegated-membership-changes.js';
+import { type ClusterDescription, describeCluster } from '../../cluster/catalog/describe-cluster.js';
 import { type FormationSource, formationReportOf } from '../../cluster/catalog/formation-report.js';
+import { planGroupStart } from '../../cluster/catalog/group-start.js';
 import { FIXED_PROTOCOL } from '../../cluster/catalog/membership-change-planner.js';
 import { fromPlainChanges, namedIn, toPlainChanges } from '../../cluster/catalog/serializable-changes.js';
 import { StrandedGroupMonitor } from '../../cluster/catalog/stranded-group-monitor.js';
+import { pendingStartOf } from '../../cluster/directory/started-groups.js';
 import type { Catalog, CatalogEntry, SerializedMemberChanges, StrandedGroups } from '../../cluster/messages/catalog.js';
 import type { DirectoryView } from '../../cluster/messages/directory.js';
 import type { PeerTable } from '../../cluster/peers/peer-table.js';
@@ -24,9 +28,11 @@ import { ALL_ROLES } from '../../wiring/topology.js';
 /** The view of the local node that `node.members` needs to answer membership queries. */
 export interface MembersContext extends FormationSource {
   status(): Pick<ClosedNodeStatus, 'node' | 'groups' | 'peers' | 'transport'>;
-  readonly identity: NodeIdentity;
   readonly components: { readonly peers: PeerTable };
 }
+
+/** Max time in ms for one attempt to start new groups. */
+const START_TIMEOUT_MS = 5000;
 
 const EMPTY_DIRECTORY_VIEW: Omit<DirectoryView, 'members' | 'hasLeft'> = { places: [], groups: [], silent: [] };
 
@@ -58,7 +64,7 @@ export class MembersAdmin implements Members {
       hasDiscovery: () => node.components.peers.directory !== undefined,
     };
     this.#context = { channel, scheduler, view, changeLocally, remote: new DelegatedMembershipChanges(channel, scheduler, changeLocally) };
-    this.#strandedMonitor = new StrandedGroupMonitor(channel, scheduler, view);
+    this.#strandedMonitor = new StrandedGroupMonitor(channel, scheduler, view, (survey) => this.#startGroups(survey));
     channel
       .received$('listGroups')
       .subscribe(({ node, message: { incarnation, id } }) =>
@@ -107,6 +113,21 @@ export class MembersAdmin implements Members {
     });
   }
 
+  /** Asks the members for their groups. Fails with `StoppedError` if this node is not running. */
+  describeCluster$(): Observable<ClusterDescription> {
+    const { channel, scheduler, view } = this.#context;
+    const noChanges = { add: [], remove: [], replace: [], roles: [], quorums: undefined, force: false };
+    return survey$(channel, scheduler, view, noChanges, scheduler.now() + SURVEY_TIMEOUT_MS).pipe(
+      map(({ catalogs }) =>
+        describeCluster(
+          [this.#localCatalog(), ...catalogs.values()],
+          this.node.identity.topology,
+          this.node.components.peers.directory ?? EMPTY_DIRECTORY_VIEW,
+        ),
+      ),
+    );
+  }
+
   leaving(): readonly string[] {
     const { groups } = this.node.components.peers.directory ?? EMPTY_DIRECTORY_VIEW;
     const leaving = groups.flatMap(({ membership: { newest, before, settled } }) => {
@@ -147,6 +168,15 @@ export class MembersAdmin implements Members {
         deadline === undefined ? undefined : callDeadline(this.scheduler.now(), deadline),
       ).run$();
     }).pipe(inSubscriberContext);
+  }
+
+  /** Asks the deciding log to start the new groups. After a refusal or a timeout, the next survey leads to another attempt. */
+  #startGroups(survey: Survey): void {
+    const pending = pendingStartOf(this.groups, this.node.components.peers.directory?.groups ?? []);
+    const start = pending && planGroupStart(pending, survey);
+    const log = this.groups.find(({ group }) => group.name === pending?.log);
+    if (start === undefined || log === undefined) return;
+    (this.clientOf(log.group) as MembershipClient).changeMembers$({ start }, { deadline: START_TIMEOUT_MS }).subscribe({ error: () => {} });
   }
 
   #validate(changes: MemberChanges): SerializedMemberChanges {
@@ -194,7 +224,7 @@ export class MembersAdmin implements Members {
         configuration: newest && { version: newest.version, followers: newest.followers ?? [] },
       };
     });
-    return { groups, elsewhere: foreignGroups, formation: formationReportOf(identity.topology, this.groups, changed, this.node) };
+    return { groups, elsewhere: foreignGroups, formation: formationReportOf(this.groups, changed, this.node) };
   }
 }
 

@@ -39,23 +39,50 @@ const MAX_LISTED_REASONS = 3;
 /** Time in ms without progress, as on a hung disk, after which a stopping node abandons its final snapshots. */
 const SAVE_STALL_TIMEOUT_MS = 30_000;
 
+/** Returns whether the node is drained after a transfer with these options, or undefined if that does not change. */
+const drainAfter = ({ to, groups }: TransferLeadershipOptions, self: string): boolean | undefined => {
+  if (to === self) return false;
+  return to === undefined && groups === undefined ? true : undefined;
+};
+
+/** Validates the options, and begins or ends the node's drain. Call it once, before `transferLeadership$` runs in any thread. */
+export const updateDrain = (
+  self: string,
+  drain: { readonly isDrained: boolean; setDrained(isDrained: boolean): void } | undefined,
+  options: TransferLeadershipOptions,
+): TransferRequest => {
+  checkOptions(options, OPTION_NAMES);
+  callDeadline(0, options.deadline);
+  if (options.to === self && (drain?.isDrained !== true || options.groups !== undefined))
+    throw new RefusedError('NO_SUCCESSOR', `node ${self} cannot transfer leadership to itself. Call this on the leader`);
+  const isDrained = drainAfter(options, self);
+  if (isDrained !== undefined) drain?.setDrained(isDrained);
+  return { ...options, isDrained };
+};
+
+type TransferRequest = TransferLeadershipOptions & Pick<TransferLeadership, 'isDrained'>;
+
 /**
  * Leadership transfer: hands the groups over to other nodes, and completes once those nodes have become leaders. Emits a map from each
  * group to its new leader.
  */
-export const transferLeadership$ = (node: AdminContext, options: TransferLeadershipOptions): Observable<ReadonlyMap<string, string>> =>
+export const transferLeadership$ = (node: AdminContext, options: TransferRequest): Observable<ReadonlyMap<string, string>> =>
   defer(() => {
-    checkOptions(options, OPTION_NAMES);
-    const { to, groups: names } = options;
+    const { to, groups: names, isDrained } = options;
     const deadline = callDeadline(0, options.deadline);
     const { self } = node.identity;
     const named = groupsNamed(node, names);
-    if (to === self) throw new RefusedError('NO_SUCCESSOR', `node ${self} cannot transfer leadership to itself. Call this on the leader`);
-    const led = ledBy(node, named);
-    if (led.length === 0) return of(new Map<string, string>());
+    const led = to === self ? [] : ledBy(node, named);
     const within = Math.max(deadline / 2, deadline - ELECTION_RESERVE_MS);
-    const request: TransferLeadership = { kind: 'synod:transferLeadership', to, within, otherwise: 'stay' };
-    requestTransfer(node, led, request);
+    const request: TransferLeadership = {
+      kind: 'synod:transferLeadership',
+      to,
+      within,
+      otherwise: 'stay',
+      ...(isDrained !== undefined && { isDrained }),
+    };
+    requestTransfer(node, isDrained === undefined ? led : named, request);
+    if (led.length === 0) return of(new Map<string, string>());
     return timer(LEADER_POLL_INTERVAL_MS, LEADER_POLL_INTERVAL_MS, node.scheduler).pipe(
       // This node keeps leading while it waits for a successor, so that the successor can catch up.
       filter(() => !led.some((each) => awaitsSuccessor(node, each, request))),

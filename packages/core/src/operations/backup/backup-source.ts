@@ -1,14 +1,21 @@
 import { defer, from, lastValueFrom, type ObservableInput, toArray } from 'rxjs';
 import { IDENTITY_KEY } from '../../cluster/identity/stored-identity.js';
-import { BackupReader } from '../../encoding/backup-reader.js';
+import type { BackupCipher } from '../../encoding/backup-encryption.js';
 import { errorFrom, StorageError, SynodError } from '../../errors.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
+import { backupContents } from './stream-backup-chunks.js';
 
 /** Returns the function that takes the chunks of one role's checkpoint, or undefined if they should be returned with the other data. */
 export type Receivers = (group: string, role: string) => ((chunk: Uint8Array) => void) | undefined;
 
-/** Reads a backup, and passes its states to the receivers that `begin` returns. `origin` has the backup's names, and no data yet. */
-export type BackupStream = (begin: (origin: PersistedData) => Promise<Receivers>) => Promise<PersistedData>;
+/**
+ * Reads a backup, and passes its states to the receivers that `begin` returns. `origin` has the backup's names and members, and no data yet.
+ * `cipherOf` is called after `begin`, and only for an encrypted backup.
+ */
+export type BackupStream = (
+  begin: (origin: PersistedData) => Promise<Receivers>,
+  cipherOf?: () => BackupCipher | undefined,
+) => Promise<PersistedData>;
 
 const streams = new WeakMap<DataCopy, BackupStream>();
 
@@ -28,37 +35,32 @@ async function* chunksOf(label: string, read: () => ObservableInput<Uint8Array>)
   }
 }
 
-const readBackup = async (label: string, chunks: AsyncIterable<Uint8Array>, begin: Parameters<BackupStream>[0]): Promise<PersistedData> => {
-  const reader = new BackupReader(label);
+const readBackup = async (
+  label: string,
+  bytes: AsyncIterable<Uint8Array>,
+  ...[begin, cipherOf = () => undefined]: Parameters<BackupStream>
+): Promise<PersistedData> => {
   const roles = new Map<string, { readonly checkpoint?: Uint8Array[]; readonly records: [] }>();
-  const dataOf = ({ cluster, node }: { readonly cluster: string; readonly node: string }): PersistedData => ({
-    cluster,
-    node,
-    generation: '',
-    position: 0,
-    roles,
-    isBackup: true,
-  });
-  const receivers: ((chunk: Uint8Array) => void)[] = [];
+  let origin: PersistedData | undefined;
+  let omitted = new Set<string>();
   let receiverOf: Receivers | undefined;
-  const open = (group: string, role: string): ((chunk: Uint8Array) => void) => {
-    const [receiver, checkpoint] = [receiverOf?.(group, role), [] as Uint8Array[]];
-    roles.set(`${group}/${role}`, receiver === undefined ? { checkpoint, records: [] } : { records: [] });
-    return receiver ?? ((chunk) => checkpoint.push(chunk));
-  };
-  for await (const bytes of chunks) {
-    const { metadata } = reader.add(bytes);
-    if (metadata === undefined) continue;
-    receiverOf ??= await begin(dataOf(metadata));
-    for (const [i, { name, role, pieces }] of reader.takeChunks().entries()) {
-      const receiver = (receivers[i] ??= open(name, role));
-      for (const piece of pieces) receiver(piece);
-    }
+  let receive: ReturnType<Receivers>;
+  for await (const part of backupContents(label, bytes, cipherOf)) {
+    if (part.kind === 'header') {
+      const { cluster, node, groups, members } = part.metadata;
+      omitted = new Set(groups);
+      origin = { cluster, node, generation: '', position: 0, roles, isBackup: true, ...(members && { members }) };
+      receiverOf = await begin(origin);
+    } else if (part.kind === 'group') {
+      const { name, role } = part.group;
+      const [receiver, checkpoint] = [receiverOf?.(name, role), [] as Uint8Array[]];
+      roles.set(`${name}/${role}`, receiver === undefined ? { checkpoint, records: [] } : { records: [] });
+      receive = receiver ?? ((chunk) => checkpoint.push(chunk));
+      omitted.delete(name);
+    } else if (part.kind === 'chunk') receive?.(part.piece);
+    else if (part.founding.length > 0) roles.set(IDENTITY_KEY, { checkpoint: [part.founding], records: [] });
   }
-  const backup = reader.finish();
-  if (backup.founding.length > 0) roles.set(IDENTITY_KEY, { checkpoint: [backup.founding], records: [] });
-  const included = new Set(backup.states.map(({ name }) => name));
-  return { ...dataOf(backup), omittedGroups: backup.groups.filter((group) => !included.has(group)) };
+  return { ...(origin as PersistedData), omittedGroups: [...omitted] };
 };
 
 /**
@@ -68,10 +70,11 @@ const readBackup = async (label: string, chunks: AsyncIterable<Uint8Array>, begi
  *     backupCopy('shop.backup', () => createReadStream('shop.backup'));
  *
  * Reading fails with `StorageError`: `NO_BACKUP` if the data is not a backup, `BACKUP_VERSION` if another version of Synod made it,
- * `BACKUP_TRUNCATED` if its end is missing, `BACKUP_DAMAGED` if a checksum is wrong, `STORAGE_FAILED` if `read` fails.
+ * `BACKUP_TRUNCATED` if its end is missing, `BACKUP_DAMAGED` if a checksum is wrong, `STORAGE_FAILED` if `read` fails. An
+ * encrypted backup fails with `ENCRYPTED`, unless `read` decrypts it, or it is restored into an encrypted storage.
  */
 export const backupCopy = (label: string, read: () => ObservableInput<Uint8Array>): DataCopy => {
-  const stream: BackupStream = (begin) => readBackup(label, chunksOf(label, read), begin);
+  const stream: BackupStream = (...args) => readBackup(label, chunksOf(label, read), ...args);
   const copy: DataCopy = { label, read: () => defer(() => stream(async () => () => undefined)) };
   streams.set(copy, stream);
   return copy;

@@ -7,6 +7,7 @@ import { storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
 import { NODES } from '../../cluster/messages/directory.js';
 import { groupsOf } from '../../deployment/load-deployment.js';
 import { refuseEncrypted } from '../../deployment/refuse-encrypted-data.js';
+import type { BackupCipher } from '../../encoding/backup-encryption.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
 import type { Purpose } from '../../storage/salvage-interfaces.js';
@@ -16,6 +17,7 @@ import { INITIAL_MEMBERS } from '../../wiring/initial-members.js';
 import { LIMITS, NODE_IDENTITY, type NodeIdentity, STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
 import type { WiredGroup } from '../../wiring/resolved-group.js';
+import { retiredGroupsIn } from '../../wiring/retired-groups.js';
 import { runAsync } from '../../wiring/setup-steps.js';
 import { streamOf } from './backup-source.js';
 import { GroupRecovery, hasOwnPath, type RecoveredGroup, type RecoveryContext } from './group-recovery.js';
@@ -52,6 +54,10 @@ export interface Recovery {
   stateDirectories?(): Promise<RecoveryContext['stateDirectoryOf']>;
   /** Called before any state is loaded, if a state machine keeps files at its own path. */
   beforeOwnFilesChange?(): Promise<void>;
+  /** Returns the cipher for an encrypted backup. It is called after `stateDirectories`. */
+  readonly cipherOf?: () => BackupCipher | undefined;
+  /** Called with each copy that has been read. It may throw. */
+  checkCopy?(data: PersistedData): unknown;
   onReading?(label: string): void;
 }
 
@@ -70,6 +76,8 @@ export const recoverFromCopies = async (
   const nodes: string[] = [];
   let firstIdentified: { readonly founding: BootstrapSet; readonly label: string } | undefined;
   const waiting: LabelledCopy[] = [];
+  /** The groups that a backup names but leaves out, each with the label of that backup. */
+  const omitted = new Map<string, string>();
   const checkCluster = ({ label, data }: LabelledCopy): void => {
     first ??= { label, data: { ...data, roles: new Map() } };
     if (data.cluster !== first.data.cluster)
@@ -91,7 +99,7 @@ export const recoverFromCopies = async (
       const opened = await openRecoveries({ label, data: origin });
       // Discard the chunks of a group that was not given, which `addTo` then reports.
       return (group, role) => (opened.has(group) ? opened.get(group)?.backupChunkSink(origin.node, role) : () => {});
-    });
+    }, recovery.cipherOf);
     const data = await (streamed ?? lastValueFrom(from(copy.read())));
     refuseEncrypted(data.node, data);
     refuseHalfRestored(data.node, data);
@@ -100,12 +108,14 @@ export const recoverFromCopies = async (
     if (firstIdentified !== undefined && founding !== undefined && !isSameCluster(firstIdentified.founding, founding))
       throw differentClustersError(data.cluster, firstIdentified.label, label);
     if (founding !== undefined) firstIdentified ??= { founding, label };
+    recovery.checkCopy?.(data);
     nodes[index] = data.node;
     waiting.push({ label, data });
+    for (const group of data.omittedGroups ?? []) omitted.set(group, label);
     // For the same reason, hold back a backup that the caller has wrapped in another copy.
     if (recoveries === undefined && data.isBackup && nth < copies.length - 1) continue;
     const opened = await openRecoveries({ label, data });
-    for (const each of waiting.splice(0)) addTo(opened, each);
+    for (const each of waiting.splice(0)) addTo(opened, each, retiredGroupsIn(scope.container));
   }
   if (recoveries === undefined || first === undefined) throw new ConfigurationError('MISSING_PART', 'no backup or data copy was given');
   const { cluster } = first.data;
@@ -114,6 +124,7 @@ export const recoverFromCopies = async (
   // A copy that the records of one group prove to be outdated is outdated in all groups.
   const outdated = new Set([...recoveries.values()].flatMap((each) => each.outdatedCopies));
   for (const [group, each] of recoveries) recovered.set(group, await each.finish(outdated));
+  if (recovery.purpose === 'restore') refuseOmittedGroups(omitted, recovered, retiredGroupsIn(scope.container));
   return { cluster, ...(identity !== undefined && { identity }), nodes, groups: recovered };
 };
 
@@ -123,13 +134,27 @@ const differentClustersError = (cluster: string, one: string, another: string): 
     `${one} and ${another} hold data of different clusters, though both are named "${cluster}". Use copies from a single cluster`,
   );
 
-const addTo = (recoveries: ReadonlyMap<string, GroupRecovery>, { label, data }: LabelledCopy): void => {
+/** Throws `StorageError` (`NO_DATA`) if no copy has a group that was live at the time of a backup, unless it has been retired since. */
+const refuseOmittedGroups = (
+  omitted: ReadonlyMap<string, string>,
+  recovered: ReadonlyMap<string, RecoveredGroup>,
+  retired: readonly string[],
+): void => {
+  for (const [group, label] of omitted)
+    if (!(recovered.get(group)?.hasData ?? retired.includes(group)))
+      throw new StorageError(
+        'NO_DATA',
+        `no copy has the state of group ${group}, which ${label} names but leaves out. Add a backup that includes it, or the directory of a node that had a replica of it. To do without its data, restore with a program that lacks it, and add it to SYNOD_RETIRED_GROUPS. Nothing was written`,
+      );
+};
+
+const addTo = (recoveries: ReadonlyMap<string, GroupRecovery>, { label, data }: LabelledCopy, retired: readonly string[]): void => {
   const roles = byGroup(data);
   for (const group of roles.keys())
-    if (!recoveries.has(group))
+    if (!recoveries.has(group) && !retired.includes(group))
       throw new ConfigurationError(
         'UNKNOWN_GROUP',
-        `${label} holds group ${JSON.stringify(group)} too, which was not given; the given groups are ${[...recoveries.keys()].join(', ')}`,
+        `${label} holds group ${JSON.stringify(group)} too, which was not given; the given groups are ${[...recoveries.keys()].join(', ')}. Use a program that has it. If you no longer need its data, add it to SYNOD_RETIRED_GROUPS`,
       );
   const source = { label, node: data.node };
   for (const [group, each] of recoveries) each.add(source, data, roles.get(group));

@@ -21,12 +21,13 @@ import type { Topology } from '../../wiring/topology.js';
 import { streamOf } from './backup-source.js';
 import type { RecoveredGroup } from './group-recovery.js';
 import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
+import { refuseFewerVoters } from './refuse-fewer-voters.js';
 import { refuseRunningCluster } from './refuse-running-cluster.js';
 import { RestoreTarget } from './restore-target.js';
 
 const DIRECTORY_ROLE = `${NODES}/${DIRECTORY}`;
 
-const OPTION_NAMES = [...NODE_OPTION_NAMES, 'otherNodes', 'transport', 'onProgress', 'confirm', 'confirmOwnFiles'];
+const OPTION_NAMES = [...NODE_OPTION_NAMES, 'otherNodes', 'transport', 'onProgress', 'confirm', 'confirmOwnFiles', 'confirmFewerVoters'];
 
 /** Options of `restoreNode`. */
 export interface RestoreOptions extends NodeOptions {
@@ -56,6 +57,8 @@ export interface RestoreOptions extends NodeOptions {
    * directories with `STATE_LOST` if it is 0, whatever `confirm` returns.
    */
   readonly confirmOwnFiles?: readonly string[];
+  /** True restores a cluster that has grown although `cluster` lists only its founders. By default, that rejects with `NOT_CONFIRMED`. */
+  readonly confirmFewerVoters?: boolean;
   /** @internal Called with the reason if `transport` cannot start. */
   readonly onPeersNotAsked?: (reason: string) => void;
   /** @internal Called if the error that follows concerns a target instead of a copy, since both have the same codes. */
@@ -176,6 +179,7 @@ const restore = async (
   const { groups, ...origin } = await recoverFromCopies(scope, copies, parts, {
     purpose: 'restore',
     confirmOwnFiles: options.confirmOwnFiles,
+    checkCopy: (copy) => options.confirmFewerVoters || refuseFewerVoters(cluster, copy),
     identityOf,
     stateDirectories: async () => {
       for (const [node, part] of [[self, storagePart] as const, ...Object.entries(otherNodes)])
@@ -185,6 +189,7 @@ const restore = async (
       if (obstacle !== undefined) options.onPeersNotAsked?.(obstacle);
       return (members) => targetAmong(targets, nodesWithRole(cluster, members, 'learner'))?.staging.create();
     },
+    cipherOf: () => targets[0]?.cipher,
     beforeOwnFilesChange: () => checkTargets(true),
     onReading: (reading) => onProgress({ reading }),
   });

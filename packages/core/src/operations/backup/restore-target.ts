@@ -1,9 +1,11 @@
 import { randomHex, systemRandom } from '../../actor/random.js';
 import { doneMark, IN_PROGRESS, isHalfRestored, RESTORE_ROLE, type RestoreManifest } from '../../cluster/identity/restore-mark.js';
 import { dataAtFirstStart } from '../../cluster/identity/stored-identity.js';
+import type { BackupCipher } from '../../encoding/backup-encryption.js';
 import { StorageError } from '../../errors.js';
 import type { StateOnDisk } from '../../replication/state-machine.js';
 import { awaitLast } from '../../storage/await-last.js';
+import { CIPHER } from '../../storage/cipher-key.js';
 import { IS_NEW } from '../../storage/is-new-key.js';
 import type { Storage } from '../../storage/storage.js';
 import { StagingDirectory } from './staging-directory.js';
@@ -33,6 +35,10 @@ export class RestoreTarget {
     private readonly storage: Storage,
   ) {
     this.staging = new StagingDirectory(storage.stateDirectory);
+  }
+
+  get cipher(): BackupCipher | undefined {
+    return this.storage[CIPHER];
   }
 
   /** True if the storage holds the data of an interrupted restore. */

@@ -1,7 +1,7 @@
-import { bootstrapSetField, formatClusterIds } from '../../cluster/identity/founding-nodes.js';
-import { BackupReader } from '../../encoding/backup-reader.js';
-import type { BackupMetadata } from '../../encoding/backup-writer.js';
-import { decodeField } from '../../encoding/field-bytes.js';
+import { type BackupCipher, decryptStates } from '../../encoding/backup-encryption.js';
+import { decodeBackup } from '../../encoding/backup-reader.js';
+import type { BackupPart } from '../../encoding/backup-writer.js';
+import { concatBytes } from '../../encoding/concat-bytes.js';
 
 /** One chunk of a group's snapshot in a backup. */
 export interface BackupChunk {
@@ -11,41 +11,28 @@ export interface BackupChunk {
   readonly piece: Uint8Array;
 }
 
-/** The origin and the extent of a backup. */
-interface BackupExtent {
-  /** The ids that its cluster has had. Empty if the cluster had none yet. */
-  readonly clusterIds: readonly string[];
-  /** For each group, the slot below which the backup contains all commands. */
-  readonly nextSlots: ReadonlyMap<string, number>;
+type PartOrChunk = Extract<BackupPart, { kind: 'header' | 'group' | 'end' }> | ({ readonly kind: 'chunk' } & BackupChunk);
+
+/** Streams the parts of a backup, with the states decrypted and their fragments joined to chunks. */
+export async function* backupContents(
+  label: string,
+  bytes: AsyncIterable<Uint8Array>,
+  cipherOf: () => BackupCipher | undefined,
+): AsyncGenerator<PartOrChunk> {
+  const fragments: Uint8Array[] = [];
+  let [group, index] = ['', 0];
+  for await (const part of decryptStates(label, decodeBackup(label, bytes), cipherOf)) {
+    if (part.kind === 'group') [group, index] = [part.group.name, 0];
+    if (part.kind !== 'state') yield part;
+    else if (!part.ends) fragments.push(part.bytes);
+    else yield { kind: 'chunk', group, index: index++, piece: concatBytes([...fragments.splice(0), part.bytes]) };
+  }
 }
 
 /**
- * Streams the chunks of a backup with bounded memory. Only the end of the iteration shows that the backup is complete. Fails with the
- * `StorageError`s of `backupCopy`, or with the error of `bytes`. `onMetadata` is called repeatedly, also if the rest is damaged.
+ * Streams the chunks of an unencrypted backup with bounded memory. Only the end of the iteration shows that the backup is complete. Fails
+ * with the `StorageError`s of `backupCopy`, or with the error of `bytes`.
  */
-export async function* backupChunks(
-  label: string,
-  bytes: AsyncIterable<Uint8Array>,
-  onMetadata?: (metadata: BackupMetadata) => void,
-): AsyncGenerator<BackupChunk, BackupExtent, undefined> {
-  const reader = new BackupReader(label);
-  const counts = new Map<string, number>();
-  for await (const chunk of bytes) {
-    try {
-      reader.add(chunk);
-    } finally {
-      if (reader.metadata !== undefined) onMetadata?.(reader.metadata);
-    }
-    for (const { name: group, pieces } of reader.takeChunks())
-      for (const piece of pieces) {
-        const index = counts.get(group) ?? 0;
-        counts.set(group, index + 1);
-        yield { group, index, piece };
-      }
-  }
-  const { founding, states } = reader.finish();
-  return {
-    clusterIds: founding.length === 0 ? [] : formatClusterIds(decodeField(bootstrapSetField, founding)),
-    nextSlots: new Map(states.map(({ name, next }) => [name, next])),
-  };
+export async function* backupChunks(label: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<BackupChunk, void, undefined> {
+  for await (const part of backupContents(label, bytes, () => undefined)) if (part.kind === 'chunk') yield part;
 }

@@ -1,3 +1,4 @@
+import type { NodeHeartbeat } from '../../actor/actor.js';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { AddressBook } from '../../actor/address.js';
 import type { LegacyLogWait, NodeStatus } from '../../api/node-status.js';
@@ -15,6 +16,8 @@ export interface GroupStatusInputs {
   readonly stranded: StrandedGroups | undefined;
   readonly legacyLogWait?: LegacyLogWait | undefined;
   readonly state: NodeStatus['state'];
+  now(): number;
+  lastHeartbeatOf(node: string): NodeHeartbeat | undefined;
   isMemoryFull(): boolean;
   /** Returns the full replicas for which clients of the group are refused. */
   clientsRefusedBy(group: string): readonly string[];

@@ -29,15 +29,19 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
   // A node that is cut off would take the other replicas for silent.
   const clientsRefusedBy = obstacle === undefined ? groupStatusInputs.clientsRefusedBy(resolved.group.name) : [];
   const mismatch = obstacle === undefined ? undefined : groupStatusInputs.peers.all('otherFrameSize')[0]?.[1];
-  const { legacyLogWait } = groupStatusInputs;
+  const { legacyLogWait, peers } = groupStatusInputs;
+  const isUnplaced = !resolved.isPlaced && (peers.directory?.groups.length ?? 0) > 0;
   const format = legacyLogWait?.formats[legacyLogWait.groups.indexOf(resolved.group.name)];
   return Object.assign(status, {
     protocol: resolved.protocol.name,
     roles: Object.keys(gauges),
     verdict,
     ...(obstacle !== undefined && ({ obstacle, obstacleDiagnosis } satisfies ProtocolStatus)),
-    ...((obstacleDiagnosis.code === 'AWAITING_REMOVED_NODES' || isNew(gauges, groupStatusInputs)) &&
+    ...((obstacleDiagnosis.code === 'AWAITING_REMOVED_NODES' ||
+      obstacleDiagnosis.code === 'AWAITING_START' ||
+      isNew(gauges, groupStatusInputs)) &&
       ({ isNew: true } satisfies ProtocolStatus)),
+    ...(isUnplaced && ({ 'synod:unplacedOn': resolved.topology.nodes } satisfies ProtocolStatus)),
     ...(lackedBy.length > 0 && ({ lackedBy } satisfies ProtocolStatus)),
     ...(clientsRefusedBy.length > 0 && ({ clientsRefusedBy } satisfies ProtocolStatus)),
     ...(format !== undefined && ({ format } satisfies ProtocolStatus)),
@@ -100,7 +104,9 @@ export const briefStatusOf = (
       clientObstacle(resolved, reported, inputs),
     ...(stranded &&
       ({
-        obstacleDiagnosis: { code: 'AWAITING_REMOVED_NODES', nodes: stranded.removed, isUnformed: stranded.isUnformed },
+        obstacleDiagnosis: stranded.startsByItself
+          ? { code: 'AWAITING_START', removed: stranded.removed }
+          : { code: 'AWAITING_REMOVED_NODES', nodes: stranded.removed, isUnformed: stranded.isUnformed },
       } satisfies ProtocolStatus)),
     ...(inputs.legacyLogWait && ({ obstacleDiagnosis: { code: 'UNAVAILABLE' } } satisfies ProtocolStatus)),
     ...(stall !== undefined && ({ obstacleDiagnosis: { code: 'THREAD_BLOCKED' } } satisfies ProtocolStatus)),

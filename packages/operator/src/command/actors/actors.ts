@@ -41,7 +41,7 @@ export const actors: Command = {
 
 ${table(Object.values(SUBCOMMANDS).map(({ usage, summary }) => [`  synod ${usage}`, summary])).join('\n')}
 
-Each has its own --help. Except for export, they need nodes that have a secret or a token.`,
+Each has its own --help.`,
   options: ['at', 'token', 'group', 'json', 'help'],
   hiddenOptions: ['all', 'yes', 'from', 'last', 'class'],
   words: Number.POSITIVE_INFINITY,

@@ -4,7 +4,7 @@ import { countText } from '../../text/format.js';
 import { usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
-import { backupPath, download, transferInterrupted } from '../requests.js';
+import { download, exportPath, transferInterrupted } from '../requests.js';
 import { asCliError } from '../sqlite/file-errors.js';
 import { ProgressLine } from '../sqlite/progress-line.js';
 import { jsonLine, printLines } from './output.js';
@@ -52,7 +52,7 @@ async function* bodyOf(response: IncomingMessage, connectionLost: Error): AsyncG
 const fromCluster = async (call: Invocation): Promise<void> => {
   const replicas = await findActorReplicas(call);
   const [{ address }] = replicas;
-  const path = backupPath(new Set(replicas.map(({ group }) => group)));
+  const path = exportPath(new Set(replicas.map(({ group }) => group)));
   const response = await download(address, path, { token: call.token, within: IDLE_TIMEOUT_MS });
   await printRecords(call, `the backup from ${address.text}`, bodyOf(response, transferInterrupted(address)));
 };

@@ -7,7 +7,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { fileCopy } from '@synod/storage-file';
 import { levelCopy } from '@synod/storage-level';
 import { from, lastValueFrom } from 'rxjs';
-import { failure } from '../../view/cli-error.js';
+import { failure, usageError } from '../../view/cli-error.js';
 
 export interface RoleDataSummary {
   readonly group: string;
@@ -38,7 +38,9 @@ export interface NodeDataSummary {
  */
 export const readNode = async (directory: string): Promise<NodeDataSummary> => {
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
-    throw failure(`${directory} cannot be read: ${error.code === 'ENOENT' ? 'there is no such folder' : error.message}`, 'NO_DATA');
+    if (error.code === 'ENOENT' || error.code === 'ENOTDIR')
+      throw usageError(`${directory} cannot be read: there is no such folder`, 'NO_DATA');
+    throw failure(`${directory} cannot be read: ${error.message}`, 'NO_DATA');
   });
   const copy = names.includes('CURRENT') ? levelCopy({ directory }) : fileCopy({ directory });
   const data = await lastValueFrom(from(copy.read())).catch((error) => {

@@ -71,15 +71,20 @@ export const reconcile = async (invocation: Invocation, set: StatefulSet): Promi
     return missing.size === 0 ? undefined : `${formatList([...missing])} must join`;
   };
 
+  await repeatUntilDone(invocation, step);
+  invocation.print(`all ${set.replicas} pods are members`);
+};
+
+/** Repeats `step` for as long as it returns a reason to wait, or fails with `CliError`. Prints each new reason. */
+export const repeatUntilDone = async ({ print }: Invocation, step: () => Promise<string | undefined>): Promise<void> => {
   for (let printed: string | undefined; ;) {
     const reason = await step().catch((error: unknown) => {
       if (error instanceof CliError && error.code !== 'INTERRUPTED') return error.message;
       throw error;
     });
-    if (reason === undefined) break;
-    if (reason !== printed) invocation.print(`waiting: ${reason}`);
+    if (reason === undefined) return;
+    if (reason !== printed) print(`waiting: ${reason}`);
     printed = reason;
     await sleep(POLL_INTERVAL_MS);
   }
-  invocation.print(`all ${set.replicas} pods are members`);
 };

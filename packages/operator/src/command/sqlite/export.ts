@@ -8,7 +8,7 @@ import { CliError, isTransient, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
 import { interruptible } from '../interrupt.js';
-import { backupPath, download, transferInterrupted } from '../requests.js';
+import { download, exportPath, transferInterrupted } from '../requests.js';
 import { asCliError, interruptedError } from './file-errors.js';
 import { ProgressLine } from './progress-line.js';
 import { findReplicas } from './remote-database.js';
@@ -83,7 +83,7 @@ const consume = (stream: Readable, read: () => Promise<Exported>): Promise<Expor
 const fromCluster = async (call: Invocation, write: Write): Promise<Exported> => {
   const { database, places: addresses } = await findReplicas(call);
   const fromNode = async (address: AdminAddress): Promise<Exported> => {
-    const response = await download(address, backupPath([database]), { token: call.token, within: IDLE_TIMEOUT_MS });
+    const response = await download(address, exportPath([database]), { token: call.token, within: IDLE_TIMEOUT_MS });
     const connectionLost = transferInterrupted(address);
     response.setTimeout(IDLE_TIMEOUT_MS, () => response.destroy(connectionLost));
     return consume(response, () => write(response, `the backup from ${address.text}`, database)).catch((error: NodeJS.ErrnoException) => {

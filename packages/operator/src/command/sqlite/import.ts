@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { oneLine } from '@synod/core/internal/text';
 import { countText } from '../../text/format.js';
-import { failure, usageError } from '../../view/cli-error.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { interruptible } from '../interrupt.js';
 import { asCliError, interruptedError } from './file-errors.js';
@@ -22,7 +22,7 @@ Until the import has finished, its tables refuse other writes. If it is interrup
   run: async (call) => {
     const [path] = call.words;
     if (path === undefined) throw usageError('sqlite import: name the file, such as "synod sqlite import app.sqlite"');
-    if (!isFile(path)) throw failure(`there is no file ${path}; name an SQLite file on this machine`, 'SQLITE_CANTOPEN');
+    if (!isFile(path)) throw usageError(`there is no file ${path}; name an SQLite file on this machine`, 'SQLITE_CANTOPEN');
     const remote = await RemoteDatabase.connect(call);
     const { name: database, maxBytes } = remote.info;
     // Import lazily, so that no other command loads SQLite.

@@ -59,6 +59,11 @@ export class ShellSession {
     }
   }
 
+  /** Throws `CliError` if the unfinished statement is already too large. The input must end then, or the statement's rest would run. */
+  checkPendingSize(): void {
+    this.#checkSize(this.#splitter.pendingChars);
+  }
+
   discardStatement(): void {
     this.#splitter.flush();
   }

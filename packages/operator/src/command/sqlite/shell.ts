@@ -5,10 +5,13 @@ import type { Command, Invocation } from '../command-interface.js';
 import { RemoteDatabase } from './remote-database.js';
 import { DOT_COMMANDS_HELP, ShellSession } from './shell-session.js';
 
+/** Far above the size of a transaction, because a line may hold many statements. */
+const MAX_LINE_CHARS = 64_000_000;
+
 export const sqliteShell: Command = {
   usage: 'sqlite shell [SQL]',
   summary: 'runs SQL statements on a database',
-  help: `The nodes must have a secret or a token. Each statement is a transaction. Statements between BEGIN and COMMIT are queued, and
+  help: `Each statement is a transaction. Statements between BEGIN and COMMIT are queued, and
 run together at COMMIT, so an open shell blocks no writer. A script stops at its first error. --json prints one line for each statement.
 
   synod sqlite shell
@@ -50,6 +53,8 @@ async function* linesOf(chunks: AsyncIterable<string | Buffer> | Iterable<string
     lines[0] = partialLine + lines[0];
     partialLine = lines.pop() as string;
     yield* lines;
+    if (partialLine.length > MAX_LINE_CHARS)
+      throw usageError(`the rest of the input was not run, because a line has more than ${MAX_LINE_CHARS} characters. Break it up`);
   }
   partialLine += decode();
   if (partialLine !== '') yield partialLine;
@@ -61,6 +66,7 @@ const runScript = async (session: ShellSession, lines: AsyncIterable<string>): P
     for await (const line of lines) {
       lineNumber++;
       await session.addLine(line);
+      session.checkPendingSize();
       if (session.hasQuit) break;
     }
     await session.end();

@@ -32,6 +32,11 @@ export class StatementSplitter {
     return this.#firstTokens.length > 0 || this.#unclosed !== '';
   }
 
+  /** The length of the statement that no semicolon has ended yet. */
+  get pendingChars(): number {
+    return this.isInStatement ? this.#scanned.length + this.#unclosed.length : 0;
+  }
+
   /** Returns the statements that this line completes. */
   add(line: string): readonly ScriptStatement[] {
     // Scanning the unclosed text again for each line would take quadratic time.
@@ -52,7 +57,9 @@ export class StatementSplitter {
         statements.push(...this.flush());
       } else if (!/^(--|\/\*)/.test(token)) this.#recordToken(token.toLowerCase());
     }
-    this.#scanned += text.slice(from, text.length - this.#unclosed.length);
+    // Comments between statements are dropped, so that they do not pile up.
+    if (this.isInStatement) this.#scanned += text.slice(from, text.length - this.#unclosed.length);
+    else this.#scanned = '';
     return statements;
   }
 

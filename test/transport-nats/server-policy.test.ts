@@ -1,10 +1,9 @@
 import { colocated, memoryStorage, startNode } from '@synod/core';
-import { portAccessOf } from '@synod/core/internal/text';
 import { connect } from '@synod/run';
 import { type NatsConnection, type NatsOptions, natsTransport } from '@synod/transport-nats';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { checkOptions } from '../../packages/transport-nats/src/options.js';
-import { RemoteServers } from '../../packages/transport-nats/src/remote-servers.js';
+import { ServerPolicy } from '../../packages/transport-nats/src/server-policy.js';
 import { counters } from '../support/counters.js';
 
 const SYNOD_SECRET = '0123456789abcdef'.repeat(2);
@@ -12,17 +11,17 @@ const SYNOD_SECRET = '0123456789abcdef'.repeat(2);
 const REMOTE = 'nats.invalid:4222';
 
 /** A connection whose other methods do nothing. */
-const connectionTo = (server: string, info: object = {}): NatsConnection =>
-  new Proxy({ info: { max_payload: 1024 * 1024, ...info }, getServer: () => server } as NatsConnection, {
+const connectionTo = (server: string): NatsConnection =>
+  new Proxy({ info: { max_payload: 1024 * 1024 }, getServer: () => server } as NatsConnection, {
     get: (target, name) => Reflect.get(target, name) ?? (async () => {}),
   });
 
 const outcomeOf = (options: NatsOptions, env: Record<string, string>, hasDefaultName = false): string => {
   const identity = { self: 'a', cluster: 'synod', topology: colocated(['a']), hasDefaultName };
-  const servers = new RemoteServers(identity, checkOptions(options), portAccessOf('peer', {}, env));
+  const servers = new ServerPolicy(identity, checkOptions(options), env);
   try {
-    servers.check();
-    return servers.admitsAnyone ? 'open' : 'accepted';
+    servers.checkOptions();
+    return servers.isOpen ? 'open' : 'accepted';
   } catch (error) {
     return (error as { code: string }).code;
   }
@@ -33,26 +32,29 @@ test('the default name is refused as soon as one server is beyond loopback, even
   expect(outcomeOf({ servers: local }, { SYNOD_SECRET }, true)).toBe('accepted');
   expect(outcomeOf({ servers: [...local, REMOTE] }, { SYNOD_INSECURE: '1' }, true)).toBe('NO_CLUSTER_NAME');
   expect(outcomeOf({ connection: connectionTo(REMOTE) }, {}, true)).toBe('NO_CLUSTER_NAME');
-  expect(outcomeOf({ servers: REMOTE }, {})).toBe('accepted');
+  expect(outcomeOf({ servers: REMOTE, token: 't' }, {})).toBe('accepted');
 });
 
-test('a node with a secret needs a login for a remote server, or the opt-out', () => {
+test('a node needs a login for a remote server, or the opt-out', () => {
   const logins = [{ user: 'a', pass: 'b' }, { token: 't' }, { authenticator: () => {} }, { tls: { certFile: 'a.pem', keyFile: 'a.key' } }];
-  for (const login of logins) expect(outcomeOf({ servers: REMOTE, ...login }, { SYNOD_SECRET })).toBe('accepted');
-  expect(outcomeOf({ connection: connectionTo(REMOTE, { auth_required: true }) }, { SYNOD_SECRET })).toBe('accepted');
-  for (const options of [{ servers: REMOTE }, { servers: REMOTE, tls: { caFile: 'ca.pem' } }, { connection: connectionTo(REMOTE) }]) {
+  for (const login of logins) expect(outcomeOf({ servers: REMOTE, ...login }, {})).toBe('accepted');
+  for (const options of [{ servers: REMOTE }, { servers: REMOTE, tls: { caFile: 'ca.pem' } }, { servers: REMOTE, requireLogin: false }]) {
+    expect(outcomeOf(options, {})).toBe('NO_CREDENTIALS');
     expect(outcomeOf(options, { SYNOD_SECRET, SYNOD_INSECURE: 'redis' })).toBe('NO_CREDENTIALS');
     expect(outcomeOf(options, { SYNOD_SECRET, SYNOD_INSECURE: 'peer' })).toBe('open');
   }
 });
 
+test('a remote server is used without TLS only with SYNOD_NATS_PLAINTEXT', () => {
+  const options = { servers: REMOTE, token: 't', tls: null };
+  expect([outcomeOf(options, {}), outcomeOf(options, { SYNOD_NATS_PLAINTEXT: 'true' })]).toEqual(['BAD_TLS', 'accepted']);
+});
+
 test('startNode and connect report an omitted name to the transport, and accept the default if it is explicit', async () => {
-  const transport = () => natsTransport({ connection: connectionTo(REMOTE) });
+  const transport = () => natsTransport({ servers: REMOTE });
   const start = (name: object) => startNode({ self: 'a', cluster: colocated(['a']), ...name }, transport(), memoryStorage(), counters);
   const refusal = { code: 'NO_CLUSTER_NAME', message: expect.stringContaining('SYNOD_CLUSTER=synod') };
   await expect(start({})).rejects.toMatchObject(refusal);
-  vi.stubEnv('SYNOD_SECRET', SYNOD_SECRET);
-  onTestFinished(() => void vi.unstubAllEnvs());
   await expect(start({ name: 'synod' })).rejects.toMatchObject({ code: 'NO_CREDENTIALS' });
   await expect(connect([transport(), counters], { env: { SYNOD_PEERS: 'a' } })).rejects.toMatchObject(refusal);
   const env = { SYNOD_PEERS: 'a', SYNOD_CLUSTER: 'synod', SYNOD_SECRET };

@@ -11,26 +11,78 @@ const waitOf = (cluster: OperatedCluster, id: string) => cluster.node(id).status
 
 /** Returns a stopped cluster that has acknowledged the key 'early'. */
 const stopped = (initial: readonly string[], all: readonly string[]): OperatedCluster => {
-  const cluster = new OperatedCluster(initial, all).launch(...all).run(30_000);
+  const cluster = new OperatedCluster(initial, true).launch(...all).run(30_000);
   expect(cluster.node('a').members.list()).toHaveLength(all.length);
   expect(cluster.put('a', 'early')).toEqual(['early']);
+  cluster.init = false;
   return cluster.crash(...all);
 };
 
-describe('with a list in foundWith', () => {
-  test('the founders and a joiner wait for the last node without a time limit, and name it', () => {
-    const cluster = new OperatedCluster(FOUNDERS, ALL).launch(...'abcd').run(120_000);
+describe('a new cluster', () => {
+  test('waits without a time limit, names the command, and is founded through any one voter', () => {
+    const cluster = new OperatedCluster(FOUNDERS, false).launch(...'abcd').run(120_000);
     expect([cluster.running, cluster.failures]).toEqual([[], []]);
-    expect(waitOf(cluster, 'b')).toMatch(/^e has not answered/);
+    expect(waitOf(cluster, 'b')).toBe('no initial node has data');
     expect(waitOf(cluster, 'd')).toContain('not an initial node');
-    expect(cluster.log.filter((line) => line.includes('e has not answered'))).toHaveLength(3);
-    expect(cluster.launch('e').run(5000).put('d', 'first')).toEqual(['first']);
-    expect(ALL.map((id) => waitOf(cluster, id) ?? cluster.node(id).status().refusal).filter(Boolean)).toEqual([]);
+    expect(cluster.log.filter((line) => line.includes('"synod init"'))).toHaveLength(4);
+    expect([cluster.node('d').init(), cluster.node('b').init()]).toEqual([false, true]);
+    expect(cluster.run(5000).put('d', 'first')).toEqual(['first']);
+    expect([...'abcd'].map((id) => waitOf(cluster, id) ?? cluster.node(id).status().refusal).filter(Boolean)).toEqual([]);
+  });
+
+  test('waits for its last voter after init, and names it', () => {
+    const cluster = new OperatedCluster(FOUNDERS, false).launch('a', 'b').run(5000);
+    cluster.node('a').init();
+    expect(waitOf(cluster.run(60_000), 'a')).toMatch(/^c has not answered/);
+    expect(cluster.launch('c').run(5000).put('c', 'first')).toEqual(['first']);
+  });
+
+  test('needs no second init if its first founder restarts before the others have followed', () => {
+    const cluster = new OperatedCluster(FOUNDERS, false).launch(...FOUNDERS).run(5000);
+    cluster.node('a').init();
+    cluster.runUntil(() => cluster.running.includes('a'), 1000, 1).crash(...FOUNDERS);
+    expect(
+      cluster
+        .launch(...FOUNDERS)
+        .run(5000)
+        .put('c', 'first'),
+    ).toEqual(['first']);
+  });
+
+  test('is founded on a transport with a fixed set of peers, which an emptied voter then joins', () => {
+    const cluster = new VirtualCluster({ parts: [counters], network: calm }).startAll(FOUNDERS, { init: false });
+    expect(cluster.running).toEqual([]);
+    cluster.node('c').init();
+    const add = (at: string) => cluster.run(5000).outcome(cluster.node(at).of(counters).submit$({ add: 1 }));
+    expect(add('a')).toBe(1);
+    cluster.wipe('a').start('a');
+    expect(add('a')).toBe(2);
+  });
+});
+
+describe('a cluster that has served', () => {
+  test('is not founded again after the loss of all disks', () => {
+    const cluster = stopped(FOUNDERS, FOUNDERS).wipe('a').wipe('b').wipe('c');
+    expect(cluster.launch(...FOUNDERS).run(120_000).running).toEqual([]);
+  });
+
+  test('is not founded again by voters that follow one that has joined it, and has no id yet', () => {
+    const cluster = stopped(FOUNDERS, FOUNDERS).wipe('a').launch('b').run(1000).launch('a').run(3000);
+    expect([cluster.running, cluster.node('a').status().identity]).toEqual([['a', 'b'], undefined]);
+    expect(cluster.wipe('b').wipe('c').launch('b', 'c').run(60_000).running).toEqual(['a']);
+  });
+
+  test('is unchanged by init on emptied voters, which wait for the last one and then join it', () => {
+    const cluster = stopped(FOUNDERS, FOUNDERS).wipe('a').wipe('b').launch('a', 'b').run(3000);
+    for (const id of 'ab') cluster.node(id).init();
+    expect(waitOf(cluster.run(60_000), 'a')).toMatch(/^c has not answered/);
+    cluster.launch('c').run(10_000);
+    expect(cluster.put('a', 'late')).toMatchObject({ code: 'UNAVAILABLE' });
   });
 
   test('emptied nodes that start first wait, and then join the nodes that have the data', () => {
     const cluster = stopped(['a'], ALL).wipe('a').wipe('b').launch('a', 'b').run(60_000);
-    expect(waitOf(cluster, 'a')).toMatch(/^c, d, e have not answered/);
+    expect(cluster.running).toEqual([]);
     expect(
       cluster
         .launch(...'cde')
@@ -66,17 +118,27 @@ describe('with a list in foundWith', () => {
     const cluster = stopped(FOUNDERS, FOUNDERS).launch(...FOUNDERS);
     for (const id of 'bc') cluster.run(5000).wipe(id).launch(id);
     cluster.run(5000).wipe('a');
-    cluster.start('a', { foundWith: FOUNDERS, parts: [counters] });
+    cluster.start('a', { init: false, parts: [counters] });
     expect(cluster.run(3000).running).toEqual(FOUNDERS);
   });
 
   test('an earlier answer does not count once its node is down', () => {
-    const cluster = stopped(['a'], FOUNDERS);
+    const cluster = stopped(FOUNDERS, FOUNDERS);
     const volume = cluster.storages.get('b')!;
-    cluster.wipe('a').wipe('b').wipe('c').launch('a', 'b').run(5000).crash('b');
+    cluster.wipe('a').wipe('b').wipe('c').init = true;
+    cluster.launch('a', 'b').run(5000).crash('b');
     cluster.storages.set('b', volume);
     expect(cluster.launch('c').run(10_000).running).toEqual([]);
     expect(waitOf(cluster, 'a')).toMatch(/^b has not answered/);
+  });
+
+  test('answers from before init do not count', () => {
+    const cluster = new OperatedCluster(FOUNDERS, false)
+      .launch(...FOUNDERS)
+      .run(5000)
+      .crash('b');
+    cluster.node('a').init();
+    expect(cluster.run(10_000).running).toEqual([]);
   });
 
   test('clients of an earlier cluster do not pass on its id', () => {
@@ -85,12 +147,13 @@ describe('with a list in foundWith', () => {
       .startAll(['x', 'y']);
     const { identity } = cluster.node('x').status();
     cluster.wipe('a').wipe('b').wipe('c').seeds = ['d'];
+    cluster.init = true;
     for (const id of FOUNDERS) cluster.launch(id).run(1500);
     expect(cluster.run(5000).put('a', 'first')).toEqual(['first']);
     expect(cluster.node('a').status().identity).not.toBe(identity);
   });
 
-  test('an emptied member rejoins through the list after the founder is gone', () => {
+  test('an emptied member rejoins through the other members after the founder is gone', () => {
     const cluster = stopped(['a'], ALL)
       .launch(...ALL)
       .run(5000);
@@ -99,27 +162,26 @@ describe('with a list in foundWith', () => {
   });
 });
 
-describe("with foundWith: 'none'", () => {
+describe('without init', () => {
   test.each([[['a']], [FOUNDERS]])('the empty nodes %j wait until one is restored', async (initial) => {
-    const cluster = new OperatedCluster(initial, 'none').launch(...ALL).run(60_000);
+    const cluster = new OperatedCluster(initial, false).launch(...ALL).run(60_000);
     expect([cluster.running, cluster.failures]).toEqual([[], []]);
-    expect(waitOf(cluster, 'a')).toContain('is "none"');
+    expect(waitOf(cluster, 'a')).toBe('no initial node has data');
     await cluster.crash('a').restore('a');
     expect(cluster.launch('a').run(10_000).put('c', 'new')).toEqual([BACKUP_KEY, 'new']);
   });
 
   test('an emptied founder replaces itself', () => {
     const cluster = stopped(FOUNDERS, FOUNDERS).wipe('a');
-    cluster.foundWith = 'none';
     cluster.launch('a').run(5000).launch('b', 'c').run(10_000).crash('b');
     expect(cluster.put('a', 'late')).toEqual(['early', 'late']);
   });
 });
 
-describe.each([[undefined], ['none' as const], [FOUNDERS]])('restored data, with foundWith: %j', (foundWith) => {
+describe.each([undefined, false, true])('restored data, with init: %j', (init) => {
   test.each(['bc', 'c'])('stops at every start beside the data of %s, and serves once those nodes are empty', async (kept) => {
     const cluster = stopped(FOUNDERS, FOUNDERS);
-    cluster.foundWith = foundWith;
+    cluster.init = init;
     if (!kept.includes('b')) cluster.wipe('b');
     await cluster.restore('a');
     cluster
@@ -140,7 +202,7 @@ describe.each([[undefined], ['none' as const], [FOUNDERS]])('restored data, with
 
 test('two clusters of one name both report it, also over one-way links', () => {
   const cluster = stopped(['a'], ALL).wipe('a').wipe('b');
-  cluster.foundWith = undefined;
+  cluster.init = true;
   cluster
     .launch('a', 'b')
     .run(20_000)
@@ -151,10 +213,6 @@ test('two clusters of one name both report it, also over one-way links', () => {
     expect([...side].map((id) => cluster.node(id).status().refusal).join()).toContain('is a member of another cluster');
 });
 
-test.each([[[]], ['a,b'], [['a', 7]], [['tcp://b:7101']], [['b=']], [null]])('foundWith: %j is refused', (foundWith) => {
-  expect(() => new VirtualCluster({ parts: [counters] }).start('a', { foundWith: foundWith as never })).toThrow('"foundWith" is');
-});
-
-test('foundWith is refused on a transport with a fixed set of peers', () => {
-  expect(() => new VirtualCluster({ parts: [counters], network: calm }).start('a', { foundWith: 'none' })).toThrow('fixed set of peers');
+test.each(['false', 1, null])('init: %j is refused', (init) => {
+  expect(() => new VirtualCluster({ parts: [counters] }).start('a', { init: init as never })).toThrow('"init" is');
 });

@@ -1,0 +1,153 @@
+import {
+  autoJoin,
+  backupCopy,
+  colocated,
+  group,
+  type MemberChanges,
+  memoryStorage,
+  multiPaxos,
+  type Part,
+  register,
+  restoreNode,
+} from '@synod/core';
+import { fastPaxos } from '@synod/fast-paxos';
+import { whyNotReady } from '@synod/operator';
+import { from, lastValueFrom, toArray } from 'rxjs';
+import { expect, test } from 'vitest';
+import { findingsOf } from '../../../../packages/operator/src/diagnosis/diagnosis.js';
+import { viewOf } from '../../../../packages/operator/src/view/cluster-view.js';
+import type { StatusResult } from '../../../../packages/operator/src/view/status-result.js';
+import { counter, counters } from '../../../support/counters.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
+
+const orders = group('orders', multiPaxos(), counter);
+
+/** A cluster whose members have changed before a release adds a group. */
+class Changed extends VirtualCluster {
+  constructor(
+    founders: string,
+    private readonly common: readonly Part[] = [counters],
+  ) {
+    super({ topology: colocated([...founders]), parts: common });
+    this.startAll();
+  }
+
+  change(at: string, changes: MemberChanges): this {
+    for (const id of changes.add ?? []) this.start(id, { join: [at] });
+    expect(this.outcome(this.node(at).members.change$({ ...changes, force: true }, { deadline: 60_000 }))).not.toBeInstanceOf(Error);
+    return this.run(1000).crash(...(changes.remove ?? []));
+  }
+
+  /** Restarts the nodes one at a time with further groups, and waits until each is ready. */
+  deploy(ids: string, ...groups: readonly Part[]): this {
+    for (const id of ids) {
+      this.restart(id, { ...(!this.topology.nodes.includes(id) && { join: this.running }), parts: [...this.common, ...groups] });
+      this.run(1500).runUntil(() => whyNotReady(this.node(id).status()) === undefined, 30_000, 100);
+    }
+    return this;
+  }
+
+  add(at: string, to = orders, deadline = 20_000): unknown {
+    return this.outcome(this.node(at).of(to).submit$({ add: 1 }, { deadline }));
+  }
+
+  get findings() {
+    const answers = this.running.map((id) => {
+      const members = { list: this.node(id).members.list(), leaving: [] };
+      return { place: { text: id }, status: { ...this.node(id).status(), members, lately: {}, warnings: [], events: [] } };
+    });
+    return findingsOf(viewOf(answers as unknown as StatusResult[])).filter(({ weight }) => weight !== 'note');
+  }
+
+  membersOf(at: string, name = 'orders'): string {
+    return this.node(at).status().groups[name]!.members!.toSorted().join('');
+  }
+}
+
+const grown = (common?: readonly Part[]) => new Changed('a', common).change('a', { add: ['b'] }).change('a', { add: ['c'] });
+
+test.each([
+  ['abc', [counters]],
+  ['cba', [counters]],
+  ['bac', [counters, autoJoin()]],
+])('a group that is added to a grown cluster survives the loss of the founder (order %s, case %#)', (order, common) => {
+  const cluster = grown(common).deploy(order.slice(0, 2), orders);
+  expect(cluster.add(order[0]!, orders, 3000)).toMatchObject({ code: 'UNAVAILABLE' });
+  expect(cluster.deploy(order[2]!, orders).add('b')).toBe(1);
+  expect(cluster.run(3000).running.map((id) => whyNotReady(cluster.node(id).status()))).toEqual([undefined, undefined, undefined]);
+  expect(cluster.node('a').status().groups.orders).toMatchObject({ admitted: true, onRecord: true });
+  expect([cluster.membersOf('a'), cluster.wipe('a').add('c')]).toEqual(['abc', 2]);
+});
+
+test.each([multiPaxos, fastPaxos])('a group starts after all founders were replaced, and follows later changes (%#)', (protocol) => {
+  const added = group('orders', protocol(), counter) as typeof orders;
+  const cluster = new Changed('abc');
+  for (const [old, next] of ['ad', 'be']) cluster.change('c', { add: [next!], remove: [old!] });
+  cluster.change('d', { add: ['f'], remove: ['c'] }).deploy('def', added);
+  expect([cluster.add('e', added), cluster.membersOf('e')]).toEqual([1, 'def']);
+  cluster.change('d', { remove: ['f'] }).deploy('de', added);
+  expect([cluster.add('e', added), cluster.membersOf('e')]).toEqual([2, 'de']);
+  cluster.start('web', { isClient: true, join: ['d'], parts: [added] });
+  expect(cluster.run(1000).add('web', added)).toBe(3);
+});
+
+test('a new group keeps the roles of the members, and a second release starts another one', () => {
+  const cluster = grown().change('a', { add: ['w'], roles: { w: ['acceptor'] } });
+  const early = group('audit', multiPaxos(), counter);
+  expect(cluster.deploy('abcw', early).add('b', early)).toBe(1);
+  expect(cluster.deploy('wcba', early, orders).add('b')).toBe(1);
+  expect(cluster.node('b').members.list()).toContainEqual(expect.objectContaining({ node: 'w', roles: ['acceptor'] }));
+});
+
+test('a new group names a member that is down, and starts once that is removed', () => {
+  const cluster = grown()
+    .change('a', { add: ['d'] })
+    .crash('d')
+    .deploy('abc', orders)
+    .run(15_000);
+  expect(cluster.node('b').status().groups.orders?.obstacle).toContain('Deploy it on d, and start or remove');
+  expect([cluster.change('b', { remove: ['d'] }).add('b'), cluster.membersOf('b')]).toEqual([1, 'abc']);
+});
+
+test('a group that has formed on the founder is never started again, and synod why names the command that extends it', () => {
+  const cluster = new Changed('a').deploy('a', orders);
+  expect(cluster.add('a')).toBe(1);
+  for (const id of 'bc') {
+    cluster.start(id, { join: ['a'] });
+    cluster.outcome(
+      cluster
+        .node('a')
+        .of(counters)
+        .changeMembers$({ add: [id], force: true }),
+    );
+  }
+  cluster.crash('a');
+  for (const id of 'bc') cluster.restart(id, { join: ['a'], parts: [counters, orders] });
+  expect(cluster.add('b')).toMatchObject({ code: 'UNAVAILABLE' });
+  cluster.start('a');
+  expect([cluster.run(15_000).add('b'), cluster.membersOf('b')]).toEqual([2, 'a']);
+  expect(cluster.findings).toMatchObject([
+    { code: 'MISSING_VOTERS', groups: ['orders'], advice: expect.stringContaining('members add b') },
+  ]);
+  for (const id of 'bc') cluster.outcome(cluster.node('a').members.change$({ add: [id], force: true }));
+  expect([cluster.run(3000).findings, cluster.membersOf('b')]).toEqual([[], 'abc']);
+});
+
+test('synod why reports a register that was added to a grown cluster', () => {
+  const { findings } = grown().deploy('abc', group('keys', register())).run(15_000);
+  expect(findings).toMatchObject([{ code: 'MISSING_VOTERS', nodes: ['b', 'c'], advice: expect.stringContaining('initialMembers') }]);
+});
+
+test('a grown cluster is not restored on its founder alone, unless that is confirmed', async () => {
+  const cluster = grown();
+  const bytes = await cluster.settle(lastValueFrom(from(cluster.node('b').backup()).pipe(toArray())));
+  const restore = (nodes: string, options = {}) =>
+    restoreNode(
+      { self: 'a', name: 'new', cluster: colocated([...nodes]), ...options },
+      [backupCopy('backup', () => bytes)],
+      memoryStorage(),
+      counters,
+    );
+  await expect(restore('a')).rejects.toMatchObject({ code: 'NOT_CONFIRMED', message: expect.stringContaining('SYNOD_PEERS=a,b,c') });
+  for (const restored of [await restore('abc'), await restore('a', { confirmFewerVoters: true })]) expect(restored.cluster).toBe('synod');
+});

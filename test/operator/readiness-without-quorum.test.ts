@@ -1,0 +1,22 @@
+import { topology } from '@synod/core';
+import { expect, test } from 'vitest';
+import { whyNotReady } from '../../packages/operator/src/readiness.js';
+import { counters } from '../support/counters.js';
+import { VirtualCluster } from '../support/virtual-cluster.js';
+
+test.each([
+  ['a read replica', { a: ['*'], b: ['*'], c: ['*'], d: ['learner', 'proposer'] }, ['b', 'c']],
+  ['a read replica without any voter', { a: ['*'], b: ['*'], c: ['*'], d: ['learner', 'proposer'] }, ['a', 'b', 'c']],
+  ['a witness', { a: ['*'], b: ['*'], c: ['*'], e: ['*'], d: ['acceptor'] }, ['b', 'c', 'e']],
+])('%s is ready only while a leader has a quorum, also in an idle group', async (_, roles, down) => {
+  const cluster = new VirtualCluster({ topology: topology(roles), parts: [counters] }).startAll();
+  const reasonAfter = (ms: number) => whyNotReady(cluster.run(ms).node('d').status());
+  await cluster.settle(cluster.node('a').of(counters).submit({ add: 1 }));
+  cluster.run(3000);
+  for (let i = 0; i < 100; i++) expect(reasonAfter(310)).toBeUndefined();
+  cluster.crash(...down);
+  expect(reasonAfter(6000)).toMatch(/no leader with a quorum is known/);
+  for (let i = 0; i < 100; i++) expect(reasonAfter(310)).toBeDefined();
+  cluster.startAll(down);
+  expect(reasonAfter(10_000)).toBeUndefined();
+});
