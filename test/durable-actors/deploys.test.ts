@@ -7,7 +7,7 @@ import { ActorCluster } from './actor-cluster.js';
 class First extends DurableActor {
   state = { name: '' };
   rename(name: string) {
-    this.state = { name };
+    this.state = { ...this.state, name };
   }
   read() {
     return this.state;
@@ -31,7 +31,7 @@ class WithField extends DurableActor {
 }
 
 class Migrated extends DurableActor {
-  static migrations = [({ name }: { name: string }) => ({ names: name.split(' ') })];
+  static migrations = { splitName: ({ name }: { name: string }) => ({ names: name.split(' ') }) };
   state = { names: [] as string[] };
   rename(name: string) {
     this.state.names = name.split(' ');
@@ -46,7 +46,7 @@ const withField = durableActors({ actors: { User: WithField } });
 const migrated = durableActors({ actors: { User: Migrated } });
 const KEYS = Array.from({ length: 12 }, (_, i) => `k${i}`);
 
-test('a new field gets its default, and survives older code that replaces the whole state', async () => {
+test('a new field gets its default, and older code keeps it', async () => {
   const before = await testActors(first);
   await before.actors.User('u').rename('a');
   const after = await before.deploy(withField);
@@ -54,7 +54,7 @@ test('a new field gets its default, and survives older code that replaces the wh
   await after.actors.User('u').visit();
   const rolledBack = await after.deploy(first);
   await rolledBack.actors.User('u').rename('b');
-  expect(await rolledBack.actors.User('u').read()).toEqual({ name: 'b' });
+  expect(await rolledBack.actors.User('u').read()).toEqual({ name: 'b', visits: 1 });
   expect(await (await rolledBack.deploy(withField)).actors.User('u').read()).toEqual({ name: 'b', visits: 1 });
 });
 

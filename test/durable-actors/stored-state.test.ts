@@ -13,7 +13,7 @@ import { runTurn } from './run-turn.js';
 
 type Fields = Record<string, unknown>;
 
-/** Returns a class whose only method runs `body`. `alias` is the reference to the state that its constructor has kept. */
+/** Returns a class whose only method runs `body`. `alias` is the initial state, which its constructor has kept. */
 const classOf = <State extends object>(
   initial: () => State,
   body: (actor: { state: State; readonly alias: State }) => unknown = () => {},
@@ -21,8 +21,8 @@ const classOf = <State extends object>(
 ) =>
   class extends DurableActor {
     static migrations = migrations;
-    state = initial();
-    readonly alias = this.state;
+    readonly alias = initial();
+    state = this.alias;
     run() {
       return body(this);
     }
@@ -226,11 +226,8 @@ describe('the fields of a union', () => {
     expect(await storedBy(replacing(NEW, NEW), await paid())).toBe('0:{"status":"new","draft":""}');
   });
 
-  test('do not expose or drop a field that newer code declares, which does not hide them either', async () => {
-    const newer = await storedBy(replacing({ ...NEW, receipt: '', visits: 0 }, { ...PAID, visits: 1 }), await paid());
-    expect(await seenBy(NEW, newer)).toStrictEqual(PAID);
-    const older = await storedBy(replacing(NEW, { status: 'void' }), newer);
-    expect(await seenBy({ ...NEW, visits: 0 }, older)).toStrictEqual({ status: 'void', visits: 1 });
+  test('are listed for nodes of 0.14, which hide other undeclared fields', async () => {
+    expect(await paid()).toBe('0:{"status":"paid","receipt":"r","__synod__":{"added":["receipt"],"removed":["draft"]}}');
   });
 
   test('reach a migration, which can add others', async () => {
@@ -238,17 +235,17 @@ describe('the fields of a union', () => {
     expect(await seenBy(NEW, await paid(), rename)).toStrictEqual({ status: 'paid', receipts: ['r'], names: ['status'] });
   });
 
-  test('survive a rewrite by Synod 0.6, which keeps undeclared fields and restores missing defaults', async () => {
+  test('are read from a state of 0.14, also after a rewrite by 0.6, which restores missing defaults', async () => {
     const rewrite = async (changes: Fields): Promise<string> =>
-      `0:${encodeValue('state', { ...NEW, ...(decodeValue((await paid())?.slice(2) ?? '') as Fields), ...changes })}`;
+      `0:${encodeValue('state', { ...PAID, draft: undefined, __synod__: { added: ['receipt'], removed: ['draft'] }, ...changes })}`;
     expect(await seenBy(NEW, await rewrite({ status: 'sent' }))).toStrictEqual({ status: 'sent', receipt: 'r' });
     expect(await seenBy(NEW, await rewrite({ draft: 'd' }))).toStrictEqual({ ...PAID, draft: 'd' });
   });
 
   test('are not inferred from a state of Synod 0.6', async () => {
     const stored = `0:${encodeValue('state', { draft: undefined, retired: 1 })}`;
-    expect(await seenBy(NEW, stored)).toStrictEqual({ status: 'new', draft: undefined });
-    expect(await seenBy(NEW, stored, (state) => state)).toStrictEqual({ status: 'new', draft: undefined });
+    expect(await seenBy(NEW, stored)).toStrictEqual({ status: 'new', draft: undefined, retired: 1 });
+    expect(await seenBy(NEW, stored, (state) => state)).toStrictEqual({ status: 'new', draft: undefined, retired: 1 });
   });
 });
 

@@ -7,8 +7,8 @@ import { runTurn } from './run-turn.js';
 describe('a failure', () => {
   class Unregistered extends DurableActor {}
   class Base extends DurableActor {
-    state: Record<string, unknown> = { items: [] };
-    readonly alias = this.state;
+    readonly alias: Record<string, unknown> = { items: [] };
+    state = this.alias;
     readonly sendTo = (key: string) => this.send(this.constructor as typeof Base, key);
     readonly sendToUnregistered = () => this.send(Unregistered, 'k');
     readonly wait = (ms: number) => this.after(ms);

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SeededRandom, VirtualScheduler } from '@synod/core/simulation';
@@ -80,6 +80,12 @@ test('an acceptance applies to one start, so that the next one finds later damag
   accept();
   await restart();
   await expect(restart(hideRows)).rejects.toMatchObject({ code: 'STATE_LOST', message: expect.stringContaining('records instead of') });
+});
+
+test('an acceptance is used up by a start that fails', async () => {
+  accept();
+  await expect(restart((bytes) => bytes.fill(0))).rejects.toMatchObject({ code: 'STATE_LOST' });
+  expect(existsSync(pathOf('-accepted'))).toBe(false);
 });
 
 test('the scrub finds a flipped bit in the header of a page, condemns the file and keeps it', async () => {

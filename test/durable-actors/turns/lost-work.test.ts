@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { silentLogger } from '@synod/core';
 import { type ActorClass, actorContext, DurableActor, durableActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
@@ -34,18 +35,16 @@ class Cart extends DurableActor {
   readonly shared = sharedList;
   readonly wrapper = { shared: sharedList };
   readonly service = { calls: 0, call: () => this.service.calls++ };
-  #scratch = 0;
 
   constructor(private readonly body: (actor: Cart) => unknown) {
     super();
   }
 
   run() {
-    this.#scratch++;
     return this.body(this);
   }
   touch() {
-    this.state.count += 1 + this.#scratch;
+    this.state.count++;
   }
   read(key: string) {
     return this.stateOf(Cart, key) as unknown as Promise<State>;
@@ -160,6 +159,47 @@ describe('a state from stateOf', () => {
     expect(await actors.Cart.state('ada')).toMatchObject({ list: [{ tags: ['a', 'own'] }], map: new Map() });
   });
 
+  test.each<[string, (state: State, part: { n: number }) => { n: number } | undefined]>([
+    ['map.set', ({ map }, part) => map.set('b', part).get('b')],
+    ['map.getOrInsert', ({ map }, part) => map.getOrInsert('b', part)],
+    ['map.getOrInsertComputed', ({ map }, part) => map.getOrInsertComputed('b', () => part)],
+    ['set.add', ({ set }, part) => [...set.add(part)].at(-1)],
+    ['a new Map', (state, part) => (state.map = new Map<string, { n: number }>()).set('b', part).get('b')],
+    [
+      'a new array',
+      (state, part) => {
+        const list = Object.assign(state, { extra: [] as (typeof part)[] }).extra;
+        return list[list.push(part) - 1];
+      },
+    ],
+    [
+      'a record in a Map',
+      ({ map }, part) => (map.set('b', Object.assign({ n: 0 }, { part })).get('b') as { n: number; part?: typeof part }).part,
+    ],
+  ])('can change once it is in the own state, through %s', async (_, store) => {
+    const { cart, actors } = await start(async (actor) => {
+      const part = (await actor.read('ben')).map.get('a') as { n: number };
+      Object.assign(store(actor.state, part) ?? {}, { n: 7 });
+    });
+    await actors.Cart('ben').touch();
+    await cart.run();
+    expect(inspect(await actors.Cart.state('ada'), { depth: null })).toContain('{ n: 7 }');
+    expect((await actors.Cart.state('ben'))?.map.get('a')).toEqual({ n: 0 });
+  });
+
+  test('has collections that can change once they are in the own state, until the method returns', async () => {
+    let kept = new Set<{ n: number }>();
+    const { cart, actors } = await start(async (actor) => {
+      kept = (await actor.read('ben')).set;
+      actor.state.map.set('b', kept as never);
+      kept.add({ n: 7 });
+    });
+    await actors.Cart('ben').touch();
+    await cart.run();
+    expect((await actors.Cart.state('ada'))?.map.get('b')).toEqual(new Set([{ n: 0 }, { n: 7 }]));
+    expect(() => kept.clear()).toThrow(lostWrite('which it has only read'));
+  });
+
   test('can be returned, stored and cloned', async () => {
     const { cart, actors } = await start(async (actor) => {
       const other = await actor.read('ben');
@@ -183,7 +223,7 @@ test.each(CHANGES)('a state from state$ is read-only, because subscribers share 
 describe('a turn', () => {
   test.each<[string, (actor: Cart) => unknown]>([
     ['Cart.run changed the field address', (actor) => (actor.address = 'Mill Lane')],
-    ['make it a #private field: #extra', (actor) => Object.assign(actor, { extra: 1 })],
+    ['the field extra', (actor) => Object.assign(actor, { extra: 1 })],
     ['the field notes', (actor) => actor.notes.lines.push('a')],
     ['the field cache', (actor) => actor.cache.set('a', 1)],
     ['its property "-1" would be lost', ({ state }) => (state.list[-1] = { tags: [] })],
@@ -200,7 +240,7 @@ describe('a turn', () => {
     await expect(cart.run()).resolves.toBeUndefined();
   });
 
-  test('may change services, shared data and #private fields, and data that it puts into the state', async () => {
+  test('may change services, shared data, and data that it puts into the state', async () => {
     const { cart, actors } = await start((actor) => {
       actor.service.call();
       actor.shared.push(1);

@@ -9,8 +9,8 @@ export type Migration = (state: never) => object;
 /** A class of durable actors. */
 export interface ActorClass<Actor extends DurableActor = DurableActor> {
   new (...services: never[]): Actor;
-  /** The migrations of the state, oldest first. Only ever append to this list. */
-  readonly migrations?: readonly Migration[];
+  /** The migrations of the state by name, oldest first. Only ever append to them. In an array, each has the name of its function. */
+  readonly migrations?: Readonly<Record<string, Migration>> | readonly Migration[];
 }
 
 /** The type of an actor's `state`. */
@@ -96,14 +96,42 @@ export const constructInTurn = <Actor>(turn: TurnContext | string, create: () =>
   }
 };
 
+/** The handler of the proxy that stands for each instance that is constructed, during `interceptStateReads`. */
+let interceptor: ProxyHandler<object> | undefined;
+
+/** Runs `create`. While the constructor runs, a read of `this.state` returns the result of `onRead` for the declared value. */
+export const interceptStateReads = <Actor>(onRead: (declared: unknown) => unknown, create: () => Actor): Actor => {
+  const outer = interceptor;
+  const handler: ProxyHandler<object> = (interceptor = {
+    get(target, key, receiver) {
+      const value: unknown = Reflect.get(target, key, receiver);
+      return key === 'state' && value !== undefined ? onRead(value) : value;
+    },
+  });
+  try {
+    return create();
+  } finally {
+    interceptor = outer;
+    delete handler.get;
+  }
+};
+
+/** A field's definition bypasses accessors, so only a proxy sees its use. It must come from a base class, to get the private fields. */
+class InterceptedInstance {
+  constructor() {
+    // biome-ignore lint/correctness/noConstructorReturn: the result becomes `this` in the subclasses.
+    if (interceptor !== undefined) return new Proxy(this, interceptor);
+  }
+}
+
 /** Constructs an actor without its services. If that throws, the instance has only the fields that were initialized until then. */
-export const constructPartially = (type: ActorClass, key: string): { instance: object; isComplete: boolean } => {
+export const constructPartially = (type: ActorClass, key: string): object => {
   const instances: object[] = [];
   begun = instances;
   try {
-    return { instance: constructInTurn(key, () => new type()), isComplete: true };
+    return constructInTurn(key, () => new type());
   } catch {
-    return { instance: instances[0] ?? {}, isComplete: false };
+    return instances[0] ?? {};
   } finally {
     begun = undefined;
   }
@@ -135,7 +163,7 @@ export const turnOf = (actor: DurableActor): TurnContext => turnIfAny(actor) ?? 
  * One execution of a method is a *turn*. The turns of an actor run one at a time, each on a new instance, so only `state` outlives a turn. A
  * turn commits its state, messages and timers together, or nothing if it throws.
  */
-export abstract class DurableActor {
+export abstract class DurableActor extends InterceptedInstance {
   static {
     contextOf = (actor) => actor.#context;
   }

@@ -1,6 +1,7 @@
 import { errorFrom } from '@synod/core';
 import type { Newable, ResolutionContext } from 'inversify';
 import { EMPTY, type ObservableInput } from 'rxjs';
+import { isPlainObject } from '../encoding/plain-object.js';
 import { encodeValue, MAX_VALUE_BYTES } from '../encoding/values.js';
 import type { DurableActor } from './durable-actor.js';
 import { History } from './history.js';
@@ -17,7 +18,8 @@ export const createActor = (actorClass: RegisteredClass, container: Resolver): D
 const checkInstantiation = (actorClass: RegisteredClass, container: Resolver): void => {
   const instance = createActor(actorClass, container);
   encodeValue('state', actorClass.getStateField(instance), MAX_VALUE_BYTES);
-  if ('migrations' in instance && Array.isArray(instance.migrations) && typeof instance.migrations[0] === 'function')
+  const { migrations } = instance as { migrations?: unknown };
+  if ((Array.isArray(migrations) || isPlainObject(migrations)) && typeof Object.values(migrations)[0] === 'function')
     throw new Error('its migrations are an instance field, and would never run. Declare them static');
   // Clients name a history by its field.
   for (const [field, value] of Object.entries(instance))

@@ -1,10 +1,12 @@
 import { isGeneratorFunction } from 'node:util/types';
 import { ConfigurationError, RefusedError } from '@synod/core';
 import type { ActorId } from '../encoding/actor-id.js';
+import { type ClassRecord, findConflict, nameForSource } from '../encoding/class-record.js';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type Fields, type StoredState, versionOf } from '../encoding/state-format.js';
 import { type ActorClass, DurableActor, type Migration, turnOf } from './durable-actor.js';
+import { findAssignedPrivateField } from './private-fields.js';
 
 /** A method that callers and messages can invoke. */
 export interface ActorMethod {
@@ -45,6 +47,7 @@ function expireHistory(this: DurableActor, name: unknown): void {
 export class RegisteredClass {
   readonly methods = new Map<string, ActorMethod>();
   readonly migrations: readonly Migration[];
+  readonly migrationNames: readonly string[];
   /** For each `LoadedState.derivation` that has been checked, whether two loads have always agreed. */
   readonly repeatableLoads = new Map<string, boolean>();
   readonly #stubPrototype: Record<string, unknown> = Object.create(null);
@@ -57,12 +60,21 @@ export class RegisteredClass {
     if (!(type?.prototype instanceof DurableActor))
       throw this.definitionError('is not a class that extends DurableActor. Pass the class itself');
     const { migrations = [] } = type;
-    if (!Array.isArray(migrations) || migrations.some((each) => typeof each !== 'function'))
-      throw this.definitionError('has invalid migrations. Declare an array of functions');
-    this.migrations = migrations;
-    for (let prototype = type.prototype; prototype !== DurableActor.prototype; prototype = Object.getPrototypeOf(prototype))
+    if (!(Array.isArray(migrations) || isPlainObject(migrations)) || Object.values(migrations).some((each) => typeof each !== 'function'))
+      throw this.definitionError('has invalid migrations. Declare an object that maps names to functions');
+    this.migrations = Object.values(migrations) as Migration[];
+    this.migrationNames = Array.isArray(migrations)
+      ? this.migrations.map((migration) => migration.name || nameForSource(String(migration)))
+      : Object.keys(migrations);
+    for (let prototype = type.prototype; prototype !== DurableActor.prototype; prototype = Object.getPrototypeOf(prototype)) {
+      const field = findAssignedPrivateField(Function.prototype.toString.call(prototype.constructor));
+      if (field !== undefined)
+        throw this.definitionError(
+          `assigns ${field} outside its constructor, but each turn has a new instance, so the change would be lost. Keep the value in state, or in a local variable`,
+        );
       for (const [method, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype)))
         if (typeof value === 'function' && method !== 'constructor' && !this.methods.has(method)) this.#addMethod(method, value);
+    }
     this.methods.set(DELETE_METHOD, { name: 'delete', run: Reflect.get(DurableActor.prototype, 'deleteSelf'), isDeclaredAsync: false });
     this.methods.set(EXPIRE_HISTORY_METHOD, { name: EXPIRE_HISTORY_METHOD, run: expireHistory, isDeclaredAsync: false });
   }
@@ -86,8 +98,18 @@ export class RegisteredClass {
     return stub;
   }
 
-  /** Returns an error if newer code has migrated the stored state, so that this class must not touch it. */
-  checkStateVersion(stored: StoredState | undefined): RefusedError | undefined {
+  /** Describes the conflict, if neither this class's migrations nor the recorded ones are a prefix of the others. */
+  describeConflict(record: ClassRecord | undefined): string | undefined {
+    const position = record === undefined ? -1 : findConflict(record.migrations, this.migrationNames);
+    if (position < 0) return undefined;
+    const problem = `has ${this.migrationNames[position]} as migration ${position + 1}, but the cluster has recorded ${record?.migrations.join(', ')}`;
+    return `${problem}. Restore their names and their order, and append new migrations after them`;
+  }
+
+  /** Returns an error if this class must not touch the stored state, because its migrations conflict, or newer code has migrated it. */
+  checkStateVersion(stored: StoredState | undefined, record: ClassRecord | undefined): RefusedError | undefined {
+    const conflict = this.describeConflict(record);
+    if (conflict !== undefined) return new RefusedError('BAD_ACTOR', `actor ${this.name} ${conflict}`);
     if (stored === undefined || versionOf(stored) <= this.migrations.length) return undefined;
     return new RefusedError('NEWER_VERSION', `a newer ${this.name} class has migrated this actor's state. Deploy that class`);
   }

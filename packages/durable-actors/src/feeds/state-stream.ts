@@ -8,9 +8,8 @@ import type { ActorFeeds } from './actor-feeds.js';
 /** One record for all subscribers that receive an update, so that its state is decoded once. */
 const records = new WeakMap<ActorUpdate, StateRecord>();
 
-const recordOf = (update: ActorUpdate): StateRecord => {
-  return records.getOrInsertComputed(update, () => ({ actor: update.actor, state: update.record?.state }));
-};
+const recordOf = (update: ActorUpdate, classRecord: StateRecord['classRecord']): StateRecord =>
+  records.getOrInsertComputed(update, () => ({ actor: update.actor, state: update.record?.state, classRecord }));
 
 /** Emits an actor's record now, and whenever its state has changed. It never goes back, but may skip states. */
 export const stateStream$ = (feeds: ActorFeeds, actor: ActorId, timeoutMs: number | undefined): Observable<StateRecord> =>
@@ -19,17 +18,19 @@ export const stateStream$ = (feeds: ActorFeeds, actor: ActorId, timeoutMs: numbe
     let appliedCommands: number | undefined;
     /** The newest update that has arrived during the read. */
     let deferred: ActorUpdate | undefined;
+    let classRecord: StateRecord['classRecord'];
 
     const onUpdate = (update: ActorUpdate): void => {
       if (update.record === undefined) return;
       if (appliedCommands === undefined) deferred = update.appliedCommands >= (deferred?.appliedCommands ?? 0) ? update : deferred;
       else if (update.appliedCommands > appliedCommands) {
         appliedCommands = update.appliedCommands;
-        subscriber.next(recordOf(update));
+        subscriber.next(recordOf(update, classRecord));
       }
     };
     const onRead = (answer: ActorAnswer | null): void => {
       appliedCommands = answer?.appliedCommands ?? 0;
+      classRecord = answer?.classRecord;
       subscriber.next(answer as ActorAnswer);
       if (deferred !== undefined) onUpdate(deferred);
       deferred = undefined;

@@ -6,23 +6,23 @@ import { runIsolated } from '../context/async-context.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { TurnScope } from '../context/turn-scope.js';
 import { type ActorId, keyOf } from '../encoding/actor-id.js';
-import type { ActorRecord } from '../store/actor-record.js';
+import type { ActorAnswer } from '../store/queries.js';
 import { LoadedState } from './loaded-state.js';
 import { freezeShared } from './read-only-objects.js';
 
-export type StateRecord = Pick<ActorRecord, 'actor' | 'state'>;
+export type StateRecord = Pick<ActorAnswer, 'actor' | 'state' | 'classRecord'>;
 
-export const readRecord = (context: RuntimeContext, actor: ActorId, options?: QueryOptions): Promise<ActorRecord> =>
-  TurnScope.runOutside(() => firstValueFrom(context.store.query$(['actor', actor, null], options))) as Promise<ActorRecord>;
+export const readRecord = (context: RuntimeContext, actor: ActorId, options?: QueryOptions): Promise<ActorAnswer> =>
+  TurnScope.runOutside(() => firstValueFrom(context.store.query$(['actor', actor, null], options))) as Promise<ActorAnswer>;
 
 /** Returns the state in a record, as the actor's next turn would see it. */
-export const decodeState = (context: RuntimeContext, actorClass: RegisteredClass, { actor, state }: StateRecord): unknown => {
+export const decodeState = (context: RuntimeContext, actorClass: RegisteredClass, { actor, state, classRecord }: StateRecord): unknown => {
   if (state === undefined) return undefined;
-  const refusal = actorClass.checkStateVersion(state);
+  const refusal = actorClass.checkStateVersion(state, classRecord);
   if (refusal !== undefined) throw refusal;
   return runIsolated(() => {
-    const { instance, isComplete } = createForReading(context, actorClass, keyOf(actor));
-    return new LoadedState(actorClass, state, actorClass.getStateField(instance), isComplete).state;
+    const instance = createForReading(context, actorClass, keyOf(actor));
+    return new LoadedState(actorClass, classRecord, state, actorClass.getStateField(instance)).state;
   });
 };
 
@@ -36,9 +36,9 @@ export const decodeSharedState = (context: RuntimeContext, actorClass: Registere
 };
 
 /** Creates an instance for its initial state. A node that runs no actors need not have their services. */
-const createForReading = (context: RuntimeContext, actorClass: RegisteredClass, key: string): ReturnType<typeof constructPartially> => {
+export const createForReading = (context: RuntimeContext, actorClass: RegisteredClass, key: string): object => {
   try {
-    return { instance: constructInTurn(key, () => context.createActor(actorClass)), isComplete: true };
+    return constructInTurn(key, () => context.createActor(actorClass));
   } catch {
     return constructPartially(actorClass.type, key);
   }

@@ -74,8 +74,13 @@ export const hasChanged = (part: StatePart): boolean => !isUnchangedRecord(part)
 export class InitialStateSnapshot {
   readonly #parts: readonly StatePart[];
 
-  constructor(readonly initial: Fields) {
-    this.#parts = collectParts(initial, undefined, []);
+  /** Pass `loaded` if the constructor has seen it, and so may have put its parts into `initial`. */
+  constructor(
+    readonly initial: Fields,
+    loaded?: Fields,
+  ) {
+    const parts = collectParts(initial, undefined, []);
+    this.#parts = loaded === undefined ? parts : withoutPartsOf(loaded, parts);
   }
 
   /** Returns the parts that have changed, except those that the method has put into `state`. */

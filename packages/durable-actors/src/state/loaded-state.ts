@@ -1,19 +1,21 @@
 import { RefusedError } from '@synod/core';
+import { type FieldPath, newFieldPaths, parentOf } from '@synod/core/internal';
 import type { RegisteredClass } from '../api/registered-class.js';
+import type { ClassRecord } from '../encoding/class-record.js';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import {
   encodedFieldsOf,
-  type FieldChanges,
   type Fields,
   formatState,
+  isComplete,
   joinChanges,
-  NO_CHANGES,
   type StoredState,
   splitChanges,
   versionOf,
 } from '../encoding/state-format.js';
 import { decodeValue, type EncodedValue, encodeValue, isLossless, MAX_EXPANDED_BYTES, NO_HINT, UNSHARED } from '../encoding/values.js';
+import { setOwn } from '../encoding/views.js';
 
 const hasKeys = (fields: Fields, expected: readonly string[]): boolean => {
   let count = 0;
@@ -21,22 +23,37 @@ const hasKeys = (fields: Fields, expected: readonly string[]): boolean => {
   return count === expected.length;
 };
 
-const migrate = ({ name, migrations }: RegisteredClass, stored: Fields, from: number): Fields => {
+const migrate = ({ name, migrations, migrationNames }: RegisteredClass, stored: Fields, from: number): Fields => {
   let fields = stored;
   for (let version = from; version < migrations.length; version++) {
     const migrated = migrations[version]?.(fields as never);
     if (!isPlainObject(migrated))
       throw markPermanent(
-        new RefusedError('NOT_PLAIN_DATA', `migrations[${version}] of ${name} did not return a plain object. Return the new state`),
+        new RefusedError(
+          'NOT_PLAIN_DATA',
+          `migration ${version + 1} of ${name} (${migrationNames[version]}) did not return a plain object. Return the new state`,
+        ),
       );
     fields = migrated;
   }
   return fields;
 };
 
-/** An actor's state as one version of its class sees it: migrated, completed with defaults, and without the fields of other versions. */
+const isTopLevel = (path: FieldPath): boolean => path.length === 1;
+
+const hasField = (state: Fields, path: FieldPath): boolean =>
+  Object.hasOwn(parentOf(state, path, isPlainObject) ?? {}, path.at(-1) as string);
+
+/** Returns a copy of `fields` with the field of `initial` at `path`. A migration may have returned objects that it shares or has frozen. */
+const withDefault = (fields: Fields, initial: Fields, [key = '', ...rest]: FieldPath): Fields => {
+  const copy = { ...fields };
+  setOwn(copy, key, rest.length === 0 ? initial[key] : withDefault(fields[key] as Fields, initial[key] as Fields, rest));
+  return copy;
+};
+
+/** An actor's state as one version of its class sees it: migrated, and completed with the new fields of its initial state. */
 export class LoadedState {
-  /** The visible fields. They share no object with any other state. */
+  /** It shares no object with any other state. */
   readonly state: Fields;
   /** The encoding of `state`, from before a turn changed it. */
   readonly encoded: EncodedValue;
@@ -44,14 +61,17 @@ export class LoadedState {
   readonly derivation: string | undefined;
   readonly #version: number;
   readonly #declared: readonly string[];
-  /** The stored fields that belong to other versions of the class. They are written back unchanged. */
-  readonly #hidden: Fields | undefined;
-  readonly #changes: FieldChanges = NO_CHANGES;
+  readonly #removed: readonly FieldPath[] = [];
   /** A migration may grow a state far beyond its limit. It must still load, so that a method can read or shrink it. */
   readonly #maxWorkBytes: number | undefined;
 
-  /** If `initial` may lack declared fields, pass false for `hidesUndeclared`. */
-  constructor(actorClass: RegisteredClass, stored: StoredState | undefined, initial: Fields, hidesUndeclared = true) {
+  /** `record` is undefined before log format 12. */
+  constructor(
+    actorClass: RegisteredClass,
+    private readonly record: ClassRecord | undefined,
+    stored: StoredState | undefined,
+    private readonly initial: Fields,
+  ) {
     this.#version = actorClass.migrations.length;
     this.#declared = Object.keys(initial);
     if (stored === undefined) {
@@ -63,22 +83,20 @@ export class LoadedState {
     const version = versionOf(stored);
     this.encoded = encodedFieldsOf(stored);
     this.state = decodeValue(this.encoded) as Fields;
-    if (version === this.#version && hasKeys(this.state, this.#declared)) return;
+    const { fields: storedFields, removed } = splitChanges(this.state);
+    this.#removed = removed;
+    const fields = migrate(actorClass, storedFields, version);
+    const known = isComplete(stored) || record === undefined ? removed : [...removed, ...record.firstFields];
+    let defaults = newFieldPaths(initial, fields, known, isPlainObject);
+    // Nothing shows whether a turn has deleted a nested field.
+    if (!isComplete(stored) && record === undefined) defaults = defaults.filter(isTopLevel);
+    if (version === this.#version && defaults.length === 0 && hasKeys(this.state, this.#declared)) return;
 
     this.#maxWorkBytes = MAX_EXPANDED_BYTES;
-    const { fields: storedFields, changes } = splitChanges(this.state);
-    const storedNames = new Set(Object.keys(storedFields));
-    const fields = migrate(actorClass, storedFields, version);
-    const created = Object.keys(fields).filter((field) => !storedNames.has(field) && !Object.hasOwn(initial, field));
-    this.#changes = { added: [...changes.added, ...created], removed: changes.removed };
-
-    const added = new Set(this.#changes.added);
-    const isVisible = (field: string): boolean => !hidesUndeclared || Object.hasOwn(initial, field) || added.has(field);
-    const entries = Object.entries(fields);
-    const hidden = entries.filter(([field]) => !isVisible(field));
-    const defaults = Object.entries(initial).filter(([field]) => !Object.hasOwn(fields, field) && !changes.removed.includes(field));
-    this.#hidden = hidden.length > 0 ? Object.fromEntries(hidden) : undefined;
-    this.encoded = this.encode(Object.fromEntries([...defaults, ...entries.filter(([field]) => isVisible(field))]), UNSHARED);
+    this.encoded = this.encode(
+      defaults.reduce((state, path) => withDefault(state, initial, path), fields),
+      UNSHARED,
+    );
     this.state = decodeValue(this.encoded) as Fields;
     if (version < this.#version || defaults.length > 0) this.derivation = `version ${version} with ${defaults.length} defaults`;
   }
@@ -93,12 +111,11 @@ export class LoadedState {
 
   /** Returns the stored form of the state that a turn has left. `encoded` is the result of `encode(state)`. */
   toStored(state: Fields, encoded: EncodedValue, maxBytes: number): StoredState {
-    if (this.#changes === NO_CHANGES && hasKeys(state, this.#declared)) return formatState(this.#version, encoded, maxBytes);
-    // Earlier changes stay recorded even if this class would not need them, because other versions declare other fields.
-    const [declared, wasAdded] = [new Set(this.#declared), new Set(this.#changes.added)];
-    const added = Object.keys(state).filter((field) => !declared.has(field) || wasAdded.has(field));
-    const isAbsent = (field: string): boolean => !Object.hasOwn(state, field) && !Object.hasOwn(this.#hidden ?? {}, field);
-    const removed = [...new Set([...declared, ...this.#changes.removed])].filter(isAbsent);
-    return formatState(this.#version, joinChanges(encoded, this.#hidden, { added, removed }), maxBytes);
+    // Earlier deletions stay recorded even if this class would not need them, because other versions declare other fields.
+    const earlier = this.#removed.filter((path) => !hasField(state, path));
+    const removed = [...earlier, ...newFieldPaths(this.initial, state, earlier, isPlainObject)];
+    if (this.record !== undefined) return formatState(this.#version, 'complete', joinChanges(state, encoded, [], removed), maxBytes);
+    const added = Object.keys(state).filter((field) => !Object.hasOwn(this.initial, field));
+    return formatState(this.#version, 'legacy', joinChanges(state, encoded, added, removed.filter(isTopLevel)), maxBytes);
   }
 }

@@ -1,17 +1,21 @@
 import { mutatorsOf } from '@synod/core/internal';
 import { isPlainObject } from '../encoding/plain-object.js';
 
-/** Throws the error for a change. */
-type RefuseChange = () => never;
+/** Throws the error for a change of `object`, unless that object may change after all. */
+export type RefuseChange = (object?: object) => void;
 
 const refusals = new WeakMap<object, RefuseChange>();
 
-function refuse(this: object): never {
-  return (refusals.get(this) as RefuseChange)();
-}
+const guarded = (method: (...args: unknown[]) => unknown) =>
+  function (this: object, ...args: unknown[]): unknown {
+    (refusals.get(this) as RefuseChange)(this);
+    return method.apply(this, args);
+  };
 
 const overridesOf = (prototype: object): { methods: PropertyDescriptorMap; prototype: object } => {
-  const methods = Object.fromEntries(mutatorsOf(prototype).map((name) => [name, { value: refuse, configurable: true }]));
+  const methods = Object.fromEntries(
+    mutatorsOf(prototype).map((name) => [name, { value: guarded(Reflect.get(prototype, name)), configurable: true }]),
+  );
   return { methods, prototype: Object.create(prototype, methods) };
 };
 

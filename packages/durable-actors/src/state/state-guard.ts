@@ -4,7 +4,7 @@ import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type EncodingHint, minJsonSize } from '../encoding/values.js';
 import { copyWithoutViews, MAX_DEPTH, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
-import { type BuiltIn, disableMutators, hasDisabledMutators, isBuiltIn } from './read-only-objects.js';
+import { type BuiltIn, disableMutators, hasDisabledMutators, isBuiltIn, type RefuseChange } from './read-only-objects.js';
 
 type Data = Record<PropertyKey, unknown>;
 type Method = (this: unknown, ...args: unknown[]) => unknown;
@@ -69,9 +69,9 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
       const direct = function (this: Data, ...args: unknown[]): unknown {
         const guard = this[GUARD] as StateGuard | undefined;
         if (guard === undefined) return method.apply(this, args);
-        guard.#refuseChange?.();
+        guard.#refuseChange?.(targetOf(this));
         guard.isWritten = true;
-        for (let i = 0; i < args.length; i++) args[i] = guard.adopt(args[i]);
+        for (let i = 0; i < args.length; i++) args[i] = guard.adopt(args[i], targetOf(this));
         const result = method.apply(targetOf(this), args);
         return name === 'splice' ? (result as unknown[]).map((item) => guard.view(item)) : guard.view(result);
       };
@@ -94,11 +94,11 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   #assigned: object[] | undefined;
   /** The copies of the read-only objects that the method has assigned, such as parts of the result of `stateOf`. */
   #copies: Map<object, object> | undefined;
-  #refuseChange: (() => never) | undefined;
+  #refuseChange: RefuseChange | undefined;
 
   /** With `refuseChange`, the guard is closed from the start. */
   constructor(
-    refuseChange?: () => never,
+    refuseChange?: RefuseChange,
     private readonly isAsync = false,
   ) {
     this.#refuseChange = refuseChange;
@@ -141,9 +141,14 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     return view as Value;
   }
 
-  /** Returns what to store for a value that the method assigns. */
-  adopt(value: unknown): unknown {
-    this.#refuseChange?.();
+  /** Returns what to store for a value that the method assigns to `target`. */
+  adopt(value: unknown, target?: object): unknown {
+    if (this.#refuseChange !== undefined) {
+      this.#refuseChange(target);
+      // The target has become part of the method's own state.
+      if (isObject(value) && !this.#views.has(value)) this.#views.set(value, value);
+      return value;
+    }
     this.isWritten = true;
     if (!isObject(value)) {
       this.isJson &&= minJsonSize(value, 0) <= MAX_UNCHECKED_CHARACTERS;
@@ -187,7 +192,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   }
 
   set(target: Data, key: PropertyKey, value: unknown): boolean {
-    const stored = this.adopt(value);
+    const stored = this.adopt(value, target);
     if (typeof key === 'symbol') refuseSymbolKey(key);
     if (Array.isArray(target)) {
       if (!isArrayKey(key)) refuseArrayKey(key);
@@ -199,16 +204,16 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   }
 
   defineProperty(target: Data, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
-    this.#refuseChange?.();
+    this.#refuseChange?.(target);
     this.isWritten = true;
     this.isJson = false;
     if (typeof key === 'symbol' && descriptor.enumerable) refuseSymbolKey(key);
-    if (isObject(descriptor.value)) this.adopt(descriptor.value);
+    if (isObject(descriptor.value)) this.adopt(descriptor.value, target);
     return Reflect.defineProperty(target, key, descriptor);
   }
 
   deleteProperty(target: Data, key: PropertyKey): boolean {
-    this.#refuseChange?.();
+    this.#refuseChange?.(target);
     this.isWritten = true;
     this.isJson &&= !Array.isArray(target);
     return Reflect.deleteProperty(target, key);

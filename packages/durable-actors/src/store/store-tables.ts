@@ -1,5 +1,6 @@
 import { IdempotencyTable } from '@synod/core/internal';
 import type { ActorId } from '../encoding/actor-id.js';
+import type { ClassRecord } from '../encoding/class-record.js';
 import type { StoreVersion } from '../encoding/format.js';
 import type { KeyRecord } from '../encoding/idempotency-key.js';
 import { ActorTable, type ActorTotals } from './actor-table.js';
@@ -23,7 +24,7 @@ export interface StoreObserver {
   onInboxChange(actor: ActorId): void;
   /** The actor has another claim, or another holder. */
   onClaimsChange(actor: ActorId): void;
-  /** A session has begun, ended or changed its status, or the store has switched its version. */
+  /** A session has begun, ended or changed its status, or the store has switched its version or its log format. */
   onHostsChange(): void;
   /** A snapshot has replaced the whole state. */
   onSnapshotRestore(): void;
@@ -61,6 +62,8 @@ export class StoreTables {
   /** Has a budget of its own, and stays in memory. */
   readonly idempotency = new IdempotencyTable<KeyRecord>();
   readonly queues = new MessageQueues(this, (actor) => this.observer?.onInboxChange(actor));
+  /** By name. Empty before log format 12. */
+  readonly classes = new Map<string, ClassRecord>();
   hosts = this.newHostTable();
 
   constructor(private readonly store: TablesOwner) {}

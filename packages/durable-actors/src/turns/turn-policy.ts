@@ -33,7 +33,8 @@ export class TurnPolicy {
   /** Returns the reason why this node's code cannot run the work, if there is one. */
   checkCode(work: Work, stored: StoredState | undefined): RefusedError | undefined {
     const state = this.isTask ? this.context.replica.tables.actors.get(actorOf(this.actor)).state : stored;
-    if (this.methodOf(work) !== undefined) return this.actorClass?.checkStateVersion(state);
+    if (this.methodOf(work) !== undefined)
+      return this.actorClass?.checkStateVersion(state, this.context.replica.tables.classes.get(this.actorClass.name));
     const method = `${classNameOf(this.actor)}.${invocationOf(work).method}`;
     return new RefusedError('NO_SUCH_METHOD', `no live node has the method ${method}. Deploy code that has it`);
   }

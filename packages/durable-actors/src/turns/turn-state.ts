@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { RefusedError } from '@synod/core';
-import { constructInTurn, type DurableActor } from '../api/durable-actor.js';
+import { constructInTurn, type DurableActor, interceptStateReads } from '../api/durable-actor.js';
 import type { RegisteredClass } from '../api/registered-class.js';
 import { runIsolated } from '../context/async-context.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
+import type { ClassRecord } from '../encoding/class-record.js';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import type { Fields, StoredState } from '../encoding/state-format.js';
@@ -21,6 +22,8 @@ const waitForClockTick = (): void => void Atomics.wait(new Int32Array(new Shared
 
 const unstableFieldsByClass = new WeakMap<RegisteredClass, UnstableFields>();
 const dataFieldsByClass = new WeakMap<RegisteredClass, readonly string[]>();
+/** Whether the constructor reads `this.state`. Other classes need no proxy, which is slower and hides their name in stack traces. */
+const readsStateByClass = new WeakMap<RegisteredClass, boolean>();
 
 const TURN_STATE = Symbol('turnState');
 type Instance = Fields & { [TURN_STATE]: TurnState };
@@ -39,15 +42,20 @@ export class TurnState {
     configurable: true,
   };
 
-  readonly #guard: StateGuard;
+  /** The instance on which the method runs. */
+  readonly actor: DurableActor;
+  readonly #classRecord: ClassRecord | undefined;
+  #guard: StateGuard;
   /** Holds the state without its view. */
   readonly #current: { state: unknown };
   /** Defined once the state is closed. `state` then returns a read-only copy, which also covers the objects that the method has added. */
   #refuseLateChange: (() => never) | undefined;
   #lateView: unknown;
+  /** The objects of the state when `contains` last searched it. */
+  #knownParts: Set<object> | undefined;
   readonly #fields: InstanceFields;
   readonly #snapshot: InitialStateSnapshot;
-  readonly #loaded: LoadedState;
+  #loaded: LoadedState;
   /** Defined if the actor has no stored state. */
   readonly #unstableFields: UnstableFields | undefined;
   #mustStoreInitialState = false;
@@ -58,25 +66,68 @@ export class TurnState {
     private readonly actorClass: RegisteredClass,
     private readonly key: string,
     private readonly stored: StoredState | undefined,
-    actor: DurableActor,
+    createActor: () => DurableActor,
     refuseChange: (() => never) | undefined,
     isAsync: boolean,
   ) {
-    const instance = actor as unknown as Instance;
-    const initial = actorClass.getStateField(instance);
-    this.#loaded = new LoadedState(actorClass, stored, initial);
-    this.#snapshot = new InitialStateSnapshot(initial);
+    this.actor = createActor();
+    const initial = actorClass.getStateField(this.actor);
+    this.#classRecord = context.replica.tables.classes.get(actorClass.name);
+    this.#loaded = new LoadedState(actorClass, this.#classRecord, stored, initial);
     if (stored === undefined) this.#unstableFields = this.#watchUnstableFields();
     let dataFields = dataFieldsByClass.get(actorClass);
     if (dataFields === undefined) {
       for (const { object } of collectParts(initial, undefined, [])) if (isPlainObject(object)) checkSymbolKeys(object);
-      dataFieldsByClass.set(actorClass, (dataFields = ownDataFieldsOf(instance, () => this.#newInstance())));
+      dataFieldsByClass.set(actorClass, (dataFields = ownDataFieldsOf(this.actor as unknown as Fields, () => this.#newInstance())));
     }
+    const readsState = readsStateByClass.get(actorClass) ?? this.#probeConstructor();
+    this.#guard = new StateGuard(readsState ? undefined : refuseChange, isAsync);
+    if (readsState) {
+      // The initial state is known only after a first instance. The fields of a second one see the loaded state.
+      this.actor = interceptStateReads(() => this.#guard.view(this.#loaded.state), createActor);
+      this.#snapshot = new InitialStateSnapshot(actorClass.getStateField(this.actor), this.#loaded.state);
+      this.#discardConstructorChanges(initial, isAsync);
+      if (refuseChange !== undefined) this.#guard.close(refuseChange);
+    } else this.#snapshot = new InitialStateSnapshot(initial);
+    const instance = this.actor as unknown as Instance;
     this.#fields = new InstanceFields(instance, dataFields);
-    this.#guard = new StateGuard(refuseChange, isAsync);
     this.#current = { state: this.#loaded.state };
     instance[TURN_STATE] = this;
     Object.defineProperty(instance, 'state', TurnState.#ACCESSOR);
+  }
+
+  #probeConstructor(): boolean {
+    let readsState = false;
+    const noteRead = (declared: unknown): unknown => {
+      readsState = true;
+      return declared;
+    };
+    interceptStateReads(noteRead, () => this.#newInstance());
+    readsStateByClass.set(this.actorClass, readsState);
+    return readsState;
+  }
+
+  /** A constructor that changes `state` builds the initial state, which must not replace stored data. */
+  #discardConstructorChanges(initial: Fields, isAsync: boolean): void {
+    const [{ state, encoded }, mustStore] = [this.#loaded, this.#mustStoreInitialState];
+    // Encoding reads every field.
+    const isUnchanged = this.#loaded.encode(state) === encoded;
+    this.#mustStoreInitialState = isUnchanged && mustStore;
+    if (isUnchanged) return;
+    this.#guard.close(() => {
+      const problem = `the constructor of ${this.actorClass.name} changes its state, so a change through a reference that it has kept would be lost`;
+      throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. Build the initial state in the declaration of state`));
+    });
+    this.#guard = new StateGuard(undefined, isAsync);
+    this.#loaded = new LoadedState(this.actorClass, this.#classRecord, this.stored, initial);
+    if (this.stored === undefined) this.#watchUnstableFields();
+  }
+
+  /** Returns true if the running method has put `object` into its state, so that a change to it is stored. */
+  contains(object: object): boolean {
+    if (this.#refuseLateChange !== undefined) return false;
+    if (!this.#knownParts?.has(object)) collectParts(this.#current, undefined, [], (this.#knownParts = new Set()));
+    return this.#knownParts.has(object);
   }
 
   /** Makes each later change of the state call `refuseChange`. */
@@ -118,7 +169,7 @@ export class TurnState {
       this.#fields.findAssigned() ?? (modified && withoutPartsOf(this.#snapshot.initial, withoutPartsOf(state, modified))[0]?.field);
     if (field === undefined) return;
     const problem = `${this.actorClass.name}.${method} changed the field ${field}, but only state outlives a turn`;
-    const remedy = `Move it into state. If it is needed only within one turn, make it a #private field: #${field}`;
+    const remedy = 'Move it into state. If it is needed only within one turn, use a local variable';
     throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. ${remedy}`));
   }
 
@@ -174,7 +225,7 @@ export class TurnState {
   }
 
   #loadAgain(): LoadedState {
-    return runIsolated(() => new LoadedState(this.actorClass, this.stored, this.#newInitialState()));
+    return runIsolated(() => new LoadedState(this.actorClass, this.#classRecord, this.stored, this.#newInitialState()));
   }
 
   #newInitialState(): Fields {

@@ -132,13 +132,22 @@ export class LmdbDirectory implements FileDirectory {
 
   open(name: string): KeyValueFile {
     const path = join(this.path, name);
+    const isAccepted = this.#takeAcceptance(path);
     const size = statSync(path, { throwIfNoEntry: false })?.size;
     if (!size) throw new DamagedFileError(size === 0 ? 'it is empty' : 'it is missing');
-    if (existsSync(path + CONDEMNED_SUFFIX) && !existsSync(path + ACCEPTED_SUFFIX))
-      throw new DamagedFileError('an earlier run has found it damaged');
+    if (existsSync(path + CONDEMNED_SUFFIX) && !isAccepted) throw new DamagedFileError('an earlier run has found it damaged');
     // The library reports no reliable error for a file that it may not open.
     accessSync(path, constants.R_OK | constants.W_OK);
-    return this.#open(name, size);
+    return this.#open(name, size, isAccepted);
+  }
+
+  /** Removes the marker before anything can fail. One that cannot be removed would apply to every start, and so does not count. */
+  #takeAcceptance(path: string): boolean {
+    const remove = (): boolean => {
+      rmSync(path + ACCEPTED_SUFFIX);
+      return true;
+    };
+    return existsSync(path + ACCEPTED_SUFFIX) && this.#attempt('remove the marker that accepts a damaged file', remove) === true;
   }
 
   sizeOf(name: string): number {
@@ -187,7 +196,7 @@ export class LmdbDirectory implements FileDirectory {
   };
 
   /** `size` is that of an existing file. */
-  #open(name: string, size = Number.POSITIVE_INFINITY): KeyValueFile {
+  #open(name: string, size = Number.POSITIVE_INFINITY, isAccepted = false): KeyValueFile {
     const path = join(this.path, name);
     // LMDB would map a sparse file, and crash if the disk is full.
     if (!statSync(path + LOCK_SUFFIX, { throwIfNoEntry: false })?.size)
@@ -204,10 +213,9 @@ export class LmdbDirectory implements FileDirectory {
     try {
       db = loadLmdb().open({ path, ...LMDB_OPTIONS });
       if (size < statsOf(db).bytes && check.crashedAt !== '') checkNow('the file of the durable actors may be truncated');
-      if (Number.isFinite(size) && !hasUnreadablePage && !existsSync(path + ACCEPTED_SUFFIX)) this.#verifyCount(path, db);
+      if (Number.isFinite(size) && !hasUnreadablePage && !isAccepted) this.#verifyCount(path, db);
       this.#pad(path, db);
       this.#upgrade(path);
-      this.#attempt('remove the marker that accepts a damaged file', () => rmSync(path + ACCEPTED_SUFFIX, { force: true }));
       return this.#fileOf(name, db, check, hasUnreadablePage);
     } catch (error) {
       this.#closeAfter(undefined, db, check);
