@@ -122,7 +122,7 @@ test('the page of a suspended node fails over to another node, and shows the tim
   await page.getByText(/No data since \d/).waitFor();
   expect(await page.title()).toMatch(/^✗ connection lost/);
   await page.getByText('This browser cannot reach it.').first().waitFor();
-  expect(await page.getByRole('link', { name: /^Node / }).count()).toBe(0);
+  expect(await page.getByRole('link').count()).toBe(0);
   // The list of past events may have these words too.
   expect((await page.locator('.verdict').allTextContents()).join()).not.toMatch(/The cluster is healthy|does not answer/);
   for (const id of ['a', 'b', 'c']) wake(id);
@@ -183,9 +183,11 @@ test('the page counts the commands of pipelines and transactions, leaves the bro
   await page.getByText('The cluster serves neither reads nor writes (no quorum), according to node a.').waitFor();
   const advice = page.getByText('If their disks are permanently lost');
   expect([await advice.count(), await advice.isVisible()]).toEqual([1, false]);
+  await resize(page, PHONE);
+  expect((await page.getByRole('button', { name: 'play' }).boundingBox())?.y).toBeLessThan(PHONE.height);
   kill('a');
   await expect.poll(() => page.title()).toMatch(/^✗ connection lost/);
-  expect(await page.getByRole('link', { name: /^Node / }).count()).toBe(0);
+  expect(await page.getByRole('link').count()).toBe(0);
   expect(problems).toEqual([]);
 });
 

@@ -110,3 +110,12 @@ test('the back button undoes the last edit, and the title links to the home page
   await page.getByRole('link', { name: 'which protocol suits your regions' }).waitFor();
   expect(problems).toEqual([]);
 });
+
+test('a long name of a region neither squeezes the other columns nor widens the page', async () => {
+  const { page } = await open(`regions.html#${['W', 'M', 'O'].map((letter) => `${letter.repeat(30)}:1`)};20,25,10;5`, {
+    viewport: { width: 901, height: 700 },
+  });
+  const header = page.getByText('network frames', { exact: true });
+  expect((await header.boundingBox())?.width).toBeGreaterThan(70);
+  await expectToFit(page);
+});

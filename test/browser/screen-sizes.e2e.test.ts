@@ -125,6 +125,7 @@ test('on cramped screens, the panels can be used, and long values stay within th
   await page.getByText('more', { exact: true }).click();
   for (const viewport of CRAMPED_SIZES) {
     await resize(page, viewport);
+    expect((await page.locator('.picture').first().boundingBox())?.height).toBeLessThan(viewport.height);
     expect(await overflowingLines(page)).toEqual([]);
     await expectUsablePanel(page, node(page, 'b').first());
     await expectUsablePanel(page, page.getByRole('button', { name: 'link between a and c' }).first());

@@ -2,6 +2,7 @@
 import { deepStrictEqual, ok } from 'node:assert';
 import { CronSchedule } from '../../packages/coordination/dist/cron-schedule.js';
 import { envFileMistakes } from '../../packages/core/dist/text/env-file-mistakes.js';
+import { nearest } from '../../packages/core/dist/text/option-names.js';
 import { StatementSplitter } from '../../packages/operator/dist/command/sqlite/statement-splitter.js';
 import { parseQuorumRule } from '../../packages/operator/dist/parse-quorum-rule.js';
 import { ProtocolError, RequestReader } from '../../packages/redis-store/dist/server/request-reader.js';
@@ -103,6 +104,16 @@ export const TARGETS: Readonly<Record<string, Target>> = {
       runCommand('SET', 'k', 'v', 'PX', input);
     },
   },
+  'redis options': {
+    starts: listOf('SORT k ·SET k v ·ZADD k ·ZRANGE k 0 1 ·SCAN 0 ·XADD k ·XREAD ·BITFIELD k ·LPOS k a ·ZUNION 1 k ·LCS k k '),
+    tokens: listOf('GET # ·BY k ·NX ·GET ·LIMIT 0 1 ·COUNT 1 ·MATCH * ·MAXLEN 1 ·GET u1 0 ·RANK 1 ·WEIGHTS 1 ·WITHSCORES ·IDX ·1 ·k '),
+    run(input) {
+      const [name = '', ...args] = input.trim().split(' ');
+      const arity = STORE_COMMANDS.get(name)?.arity ?? 0;
+      if (arity < 0 && args.length >= -arity) runCommand(name, ...args);
+    },
+  },
+  'option name': { tokens: listOf('a·group·-·É'), run: (input) => void nearest(input, ['group', 'database', 'discard-unsaved']) },
   'lua source': {
     starts: listOf('return ·local t = {} ·#!lua '),
     tokens: listOf(

@@ -21,10 +21,6 @@ test.each<[Record<string, string>, string]>([
   [{ SYNOD_PEERS, SYNOD_REDIS_PASWORD: 'secret' }, 'SYNOD_REDIS_PASSWORD is not set'],
   [{ SYNOD_PEERS, SYNOD_DAAT: '/data' }, 'SYNOD_DATA is not set'],
   [{ SYNOD_PEERS, SYNOD_DATA, SYNOD_ROLES: 'a=acceptor' }, 'SYNOD_ROLES: the store does not read it'],
-  [
-    { SYNOD_PEERS, SYNOD_DATA, SYNOD_REDIS_PASSWORD: '$(PASSWORD)' },
-    'SYNOD_REDIS_PASSWORD: the value is a $ variable that was not expanded',
-  ],
 ])('a partial environment is refused: %j', async (env, message) => {
   await expect(nodeDeployment({ node: 'a' }, env, vi.fn())).rejects.toThrow(message);
 });

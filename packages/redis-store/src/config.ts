@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { textOfFile } from '@synod/core/internal/text';
+import { readSettingsFile, textOfFile } from '@synod/core/internal/text';
 import { ConfigError, type PeerTls } from '@synod/run/internal/settings';
 import { configProblems, schemaFor } from './config-schema.js';
 import { parseLenientJson } from './lenient-json.js';
@@ -23,6 +23,8 @@ export interface KvConfig {
   /** Where the configuration came from, usually the path of its file. Error messages quote it. */
   readonly file: string;
   readonly cluster: string;
+  /** True founds the store at this start. Only the flag `--init` sets it. */
+  readonly init?: true;
   readonly protocol: ProtocolName;
   /** The protocol that the store first started with. With it, the store switches to `protocol` once all members ask for that. */
   readonly startedAs?: LogProtocolName | undefined;
@@ -98,7 +100,7 @@ const resolveTlsPaths = <Tls extends NonNullable<RedisSettings['tls']>>(tls: Tls
 export const readConfig = (file: string): KvConfig => {
   let text: string;
   try {
-    text = textOfFile(readFileSync(file));
+    text = textOfFile(readSettingsFile(file));
   } catch (error) {
     // Editors on Windows add `.txt`, and Windows hides the extension.
     const hint = existsSync(`${file}.txt`) ? `; ${file}.txt exists, so rename that file` : '';

@@ -31,7 +31,6 @@ These variables also apply with --config and --join:
   SYNOD_REFUSE_AUTO_JOIN
                    true if the node, while it leads, refuses new nodes that add themselves
   SYNOD_SEEDS      addresses of nodes that were added later: kv-d:7101,kv-e:7101. A node without data asks them for its store
-  SYNOD_FOUND_WITH   every node that may hold data: a,b,c,d=kv-d:7101. A store is founded only once all are empty. none forbids an empty store
   SYNOD_RESTORE    another spelling of --restore, with commas between the paths
   SYNOD_RESTORE_CONFIRM   the new store's name, to accept that restored data directories may lack acknowledged writes
 

@@ -39,7 +39,7 @@ import { startStoreNode } from './start-store-node.js';
 
 const HELP = `Runs one node of the replicated store, and serves Redis clients.
 
-  redis-store node --node ID [--config FILE] [--json]
+  redis-store node --node ID [--config FILE] [--init] [--json]
   redis-store node --node ID --join ADDRESS --address ADDRESS [--redis HOST:PORT] [--announce HOST[:PORT]] [--operator HOST:PORT]
                    [--data DIR] [--cluster NAME]
   redis-store node --node ID [--config FILE] --restore FROM…
@@ -52,6 +52,8 @@ const HELP = `Runs one node of the replicated store, and serves Redis clients.
                  its admin server, --data the parent of its data directory (.synod), --cluster the name of the store (demo). Add
                  --protocol fast-paxos if the store uses it, and --started-as with the value of its "startedAs". Or pass --config, if the
                  file lists the node. Restart the node with the same options; it does not need the member at ADDRESS again
+  --init         founds the store, as "synod init" does, for a node without an admin server. Pass it once, to one initial node. Nodes
+                 without data wait for that if SYNOD_PEERS is set, or a peer or NATS server is beyond loopback
   --json         logs one JSON object per line, instead of text
   --restore FROM… another spelling of SYNOD_RESTORE. It creates the data of the first node of a new cluster from a backup file, or from
                  copies of an old cluster's data directories, one per node, as many as exist. FILE must give the new cluster a different
@@ -81,7 +83,8 @@ subdirectory in it.
 name in the TLS certificate. With --join, use --announce.
 
 "operator" at a node, such as "127.0.0.1:7300", is the address of its HTTP admin server: /livez, /readyz, /metrics, /status (@synod/operator).
-Other machines need SYNOD_SECRET or SYNOD_TOKEN for all but the probes and /metrics. If the node has either, so do all admin actions.
+Other machines need SYNOD_SECRET or SYNOD_TOKEN for all but the probes and /metrics. Without either, admin actions need the token
+that the node writes into its data directory, where "synod" finds it.
 
 "reads": "lease" lets the leader answer reads without contacting the other nodes. That relies on clocks: if a virtual machine is suspended,
 a read may miss writes made in the meantime (docs/reference/calls.md). The default is "index". It can be changed one node at a time.
@@ -169,7 +172,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   // The port opens only once the node has recovered its data and joined its cluster.
   if (self.redis !== undefined) await assertProtected(self.redis, settings);
   if (whyFewer !== undefined && self.redis !== undefined) logEvent({ event: 'lets in fewer clients', reason: whyFewer });
-  // The node itself counts a client's pipelined commands as one, and only estimates the size of the data.
+  // The node itself counts a client's pipelined commands as one, and would have to scan the data for its size.
   let executedCommands = (): Readonly<Record<string, number>> => ({});
   let dataBytes = (): number | undefined => undefined;
   const port = new OperatorPort(self, process.env, operatorAddresses(config, self), 'Redis clients are not accepted yet', {
@@ -255,6 +258,7 @@ const copiesLast = (args: readonly string[]): readonly string[] => {
 const OPTIONS = {
   config: { type: 'string' },
   node: { type: 'string' },
+  init: { type: 'boolean', default: false },
   json: { type: 'boolean', default: false },
   restore: { type: 'boolean', default: false },
   read: { type: 'string' },
@@ -274,7 +278,7 @@ const OPTIONS = {
 exitOnBrokenPipe();
 try {
   const {
-    values: { config, node = process.env.SYNOD_NODE?.trim() || undefined, json, restore: isRestore, read: from, join, help, ...own },
+    values: { config, node = process.env.SYNOD_NODE?.trim() || undefined, init, json, restore: isRestore, read: from, join, help, ...own },
     words,
   } = readOptions(OPTIONS, copiesLast(process.argv.slice(2)));
   if (!isRestore) rejectPositionals(OPTIONS, words);
@@ -289,7 +293,8 @@ try {
     if (isRestore && words.length === 0)
       throw new UsageError('--restore needs an argument: a backup file, or copies of data directories, one per node');
     ignoreOutputErrors();
-    if (!(await restoreStoreIfRequested(deployment, self, isRestore ? words : undefined))) await run(deployment, self, json);
+    if (!(await restoreStoreIfRequested(deployment, self, isRestore ? words : undefined)))
+      await run(init ? { ...deployment, init } : deployment, self, json);
   }
 } catch (error) {
   exitWithError(error instanceof SynodError && error.code.endsWith('_CREDENTIALS') ? new ConfigError(textOf(error)) : error);

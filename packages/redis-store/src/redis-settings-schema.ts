@@ -1,10 +1,17 @@
+import { shellSyntaxProblem } from '@synod/core/internal/text';
 import { MAXMEMORY_EXPECTED, maxmemoryBytesOf } from '@synod/run/internal/settings';
 import { z } from 'zod';
 
 export const allowed = (what: string): { error: string } => ({ error: what });
 
 const PASSWORD = allowed('a password of at least one character');
-const password = z.string(PASSWORD).min(1, PASSWORD);
+const password = z
+  .string(PASSWORD)
+  .min(1, PASSWORD)
+  .refine(
+    (text) => shellSyntaxProblem(text) === undefined,
+    allowed('the password itself, because this file does not expand shell syntax. Or set SYNOD_REDIS_PASSWORD'),
+  );
 const USERS = allowed('an object with a password for each user, where "default" is for clients that send no user name');
 const PATH = allowed('the path of a PEM file');
 export const pemPath = z

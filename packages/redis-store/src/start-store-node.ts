@@ -17,7 +17,7 @@ import {
   topology,
 } from '@synod/core';
 import { recorder, systemdWatchdog } from '@synod/operator';
-import { contactsIn, flagIn, hasEntries, joinContacts, maxmemoryOf } from '@synod/run/internal/settings';
+import { contactsIn, flagIn, initOptionOf, joinContacts, maxmemoryOf } from '@synod/run/internal/settings';
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { hasHeapFlag } from './memory/heap-size.js';
@@ -72,14 +72,13 @@ const recorderOf = (config: KvConfig, self: NodeConfig): ContainerModule =>
 
 const startOptionsOf = (config: KvConfig, self: NodeConfig): NodeOptions | JoinOptions => {
   const { id, address } = self;
-  // A node that joins by address does not know the names of the members.
-  const mayBeNode = (name: string): boolean => config.join !== undefined || config.nodes.some((node) => node.id === name);
-  const isAccepted = (name: string): boolean => mayBeNode(name) || hasEntries(dataDirectoryOf(config, self));
-  const contacts = contactsIn(process.env, config.transport === 'nats', [], isAccepted);
+  const place = { directory: dataDirectoryOf(config, self), isAlone: config.nodes.length === 1 && config.join === undefined };
+  const init = config.init || initOptionOf(process.env, place, console.error);
+  const contacts = contactsIn(process.env, config.transport === 'nats');
   const remark = remarkOf(config);
   return config.join === undefined
-    ? { ...optionsOf(config, id), ...contacts, remark }
-    : { self: id, name: config.cluster, ...joinContacts(contacts, config.join, address), remark };
+    ? { ...optionsOf(config, id), ...contacts, remark, init }
+    : { self: id, name: config.cluster, ...joinContacts(contacts, config.join, address), remark, init };
 };
 
 export const optionsOf = ({ cluster, nodes }: KvConfig, self: string): NodeOptions => ({

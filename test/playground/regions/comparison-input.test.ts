@@ -40,6 +40,6 @@ test('two regions cannot have one name, whether it is typed, suggested or linked
 
 test('the example program raises only the timeouts that are too short for the distances', () => {
   const programAt = (roundTripMs: number): string => programFor({ protocol: 'fastPaxos', roundTripMs }, ['a', 'b']);
-  expect(programAt(20)).toContain('fastPaxos({ confirm: false })');
-  expect(programAt(600)).toContain('fastPaxos({ confirm: false, retry: 900, election: { min: 1200 }, fast: { timeout: 900 } })');
+  expect(programAt(20)).toContain('fastPaxos()');
+  expect(programAt(600)).toContain('fastPaxos({ retry: 900, election: { min: 1200 }, fast: { timeout: 900 } })');
 });

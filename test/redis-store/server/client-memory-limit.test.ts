@@ -13,7 +13,7 @@ const unfinished = (bytes: number): string => bulk('SET', 'k', 'x'.repeat(bytes)
 test.each([
   [`*2\r\n$3\r\nGET\r\n$${UNAUTHENTICATED_LIMITS.commandBytes}\r\n`, 'invalid bulk length (a command has at most 16384 bytes)'],
   [`*${UNAUTHENTICATED_LIMITS.words + 1}\r\n`, 'invalid multibulk length (at most 16 words)'],
-  ['x'.repeat(UNAUTHENTICATED_LIMITS.inlineBytes + 1), 'too big inline request'],
+  ['x'.repeat(UNAUTHENTICATED_LIMITS.inlineBytes + 1), 'too big inline request (at most 16384 bytes)'],
 ])('an unauthenticated client may not send a large command: %.20j', async (large, message) => {
   const stranger = await RawClient.to(await startServer(GUARDED));
   stranger.send(`PING\r\n${large}`);

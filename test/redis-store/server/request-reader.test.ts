@@ -99,7 +99,7 @@ describe('a malformed request', () => {
     [`*1\r\n$${'9'.repeat(100)}`, length],
     [`*2\r\n$3\r\nGET\r\n$${LIMITS.commandBytes - 2}\r\n`, length],
     ['GET "k\r\n', 'unbalanced quotes in request'],
-    ['x'.repeat(LIMITS.inlineBytes + 1), 'too big inline request'],
+    ['x'.repeat(LIMITS.inlineBytes + 1), 'too big inline request (at most 65536 bytes)'],
   ])('is refused after the preceding commands, wherever the input is split: %j', (nonsense, message) => {
     const text = bulk('GET', 'k') + nonsense;
     expect(read(text)).toEqual([['GET', 'k'], message]);

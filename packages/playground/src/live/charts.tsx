@@ -23,12 +23,7 @@ const MEASURES: readonly Measure[] = [
   },
   { title: 'Disk sync time', name: 'sync', above: 'slowSync', legend: 'estimated median / p99,', text: msText },
   { title: 'Process memory', name: 'memory', text: bytesText },
-  {
-    title: 'Size of the data',
-    name: 'data',
-    legend: 'estimated, and may include overwritten data until the next snapshot,',
-    text: bytesText,
-  },
+  { title: 'Size of the data', name: 'data', legend: 'large values are measured less often,', text: bytesText },
 ];
 
 const [WIDTH, HEIGHT] = [300, 60];

@@ -108,9 +108,7 @@ export const LiveApp = () => {
   return (
     <div class={!isNow ? 'past' : isLost ? 'stale' : ''}>
       <header>
-        <h1>
-          <a href={location.pathname}>Synod: {newest.name}</a>
-        </h1>
+        <h1>{isLost ? `Synod: ${newest.name}` : <a href={location.pathname}>Synod: {newest.name}</a>}</h1>
         {watched.groups.length > 1 && (
           <GroupChoice groups={watched.groups} group={group} choose={(name) => go(`${new URLSearchParams({ group: name })}`)} />
         )}
@@ -133,14 +131,14 @@ export const LiveApp = () => {
                 <Verdict seen={newest} isStale={isStale} />
               )}
             </section>
-            {!isLost && isNow && <StatusAge seen={newest} />}
             {!isNow && <PastVerdict seen={seen} now={newest.now} leave={showPresent} />}
-            {seen && group !== undefined && <Numbers seen={seen} group={group} />}
-            {seen && group !== undefined && <ActorsPanel seen={seen} group={group} />}
           </>
         }
         detailsOf={(node) => (seen ? <NodeRows of={node} seen={seen} /> : <p>The page has no status from that time.</p>)}
       >
+        {!isLost && isNow && <StatusAge seen={newest} />}
+        {seen && group !== undefined && <Numbers seen={seen} group={group} />}
+        {seen && group !== undefined && <ActorsPanel seen={seen} group={group} />}
         <Curves seen={newest} />
       </Viewer>
     </div>

@@ -67,9 +67,8 @@ export const Regions = () => {
         The preset round-trip times between cloud regions are rounded from the{' '}
         <a href={SOURCE}>medians that Azure measured between its regions in June 2026</a>. Times between zones of one region are based on{' '}
         <a href={SOURCE_OF_ZONES}>measurements of AWS availability zones</a>. Each message has up to 10% jitter, and a disk sync takes 1 ms.
-        Network frames and disk syncs are totals across all regions, for one write from a region that is not the leader. All protocols run
-        with <code>confirm: false</code>, because some cannot confirm writes. Timeouts that are too short for the longest round trip are
-        raised, as the example program shows.{' '}
+        Network frames and disk syncs are totals across all regions, for one write from a region that is not the leader. Timeouts that are
+        too short for the longest round trip are raised, as the example program shows.{' '}
         {isNear(situation)
           ? 'Speculative Paxos runs over a broker that delivers all writes to all regions in the same order. '
           : 'Speculative Paxos is omitted, because it needs a broker that delivers writes to all regions in the same order, which requires nearby regions. '}

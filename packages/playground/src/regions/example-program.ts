@@ -23,24 +23,26 @@ const indented = (lines: readonly string[]): string => lines.map((line) => `  ${
  */
 const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly imported: Readonly<Record<string, string>> } => {
   const imported = { [choice.protocol]: PACKAGES[choice.protocol] };
-  const options = literal(optionsOf(choice));
+  const raised = optionsOf(choice);
+  const options = Object.keys(raised).length === 0 ? [] : [literal(raised)];
+  const call = (...args: readonly string[]): string => `${choice.protocol}(${[...args, ...options].join(', ')}),`;
   switch (choice.protocol) {
     case 'epaxos':
       return {
         lines: [
           '// These functions return the key that a command or query accesses.',
-          `epaxos(counter, { command: (key) => key, query: (key) => key }, ${options}),`,
+          call('counter', '{ command: (key) => key, query: (key) => key }'),
         ],
         imported,
       };
     case 'speculativePaxos':
-      return { lines: [`speculativePaxos(counter, ${options}),`], imported };
+      return { lines: [call('counter')], imported };
   }
   const { leaders } = choice;
   const quorums = 'quorums' in choice ? choice.quorums : undefined;
   return {
     lines: [
-      `${choice.protocol}(${options}),`,
+      call(),
       'counter,',
       ...(leaders ? ['// Elections prefer these nodes as the leader, in this order.', `election(() => ${list(leaders)}),`] : []),
       ...(quorums ? [`quorums(counts({ phase1: ${quorums.phase1}, phase2: ${quorums.phase2} })),`] : []),
@@ -71,9 +73,10 @@ const node = await startNode(
 const overNats = (nodes: readonly string[]): string => `const servers = ${list(nodes.map((node) => `nats://${node}.example.org:4222`))};
 
 ${howToRun(nodes)}
+// The servers need TLS and a login.
 const node = await startNode(
   { self: process.argv[2], name: 'counters', cluster: colocated(${list(nodes)}) },
-  natsTransport({ servers }),`;
+  natsTransport({ servers, token: process.env.NATS_TOKEN }),`;
 
 /** Generates the source of the program that each node runs to replicate counters with the configuration `choice`. */
 export const programFor = (choice: Choice, nodes: readonly string[]): string => {
@@ -98,7 +101,6 @@ const counter = state({
   apply: (all, key) => (all[key] = (all[key] ?? 0) + 1),
   read: (all, key) => all[key] ?? 0,
 });
-// As in the comparison, a write is acknowledged without waiting for other replicas to confirm its result.
 const counters = group(
   'counters',
 ${indented(parts.lines)}

@@ -19,8 +19,6 @@ export const optionsOf = ({ protocol, roundTripMs = 0 }: { readonly protocol: st
   const recovery = isEPaxos ? raised('epaxosRecovery') : undefined;
   const fastRound = protocol === 'fastPaxos' ? raised('fastRound') : undefined;
   return {
-    // Not all protocols can confirm writes, so none does, to keep them comparable.
-    confirm: false,
     ...(retry && { retry }),
     ...(election && { election: { min: election } }),
     ...(recovery && { timeout: recovery }),

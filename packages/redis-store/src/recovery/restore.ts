@@ -31,7 +31,7 @@ const restore = async (config: KvConfig, self: NodeConfig, from: readonly string
       `${config.file}: protocol: found "epaxos", which cannot be restored from copies of data. --restore requires "multi-paxos" or "fast-paxos"`,
     );
   const target = dataDirectoryOf(config, self);
-  const { seeds } = contactsIn(process.env, config.transport === 'nats', [], () => true);
+  const { seeds } = contactsIn(process.env, config.transport === 'nats');
   await restoreData({
     options: { ...optionsOf(config, self.id), name: config.cluster, seeds, transport: transportOf(config, self) },
     from,

@@ -27,7 +27,8 @@ export const parseListFilter = (args: readonly string[]): Filter | Failure => {
   if (option !== 'ID' || values.length === 0) return SYNTAX_ERROR;
   const ids = values.map(parseInteger);
   if (ids.some((id) => id === undefined || id < 1)) return new Failure('ERR Invalid client ID');
-  return ({ id }) => ids.includes(id);
+  const wanted = new Set(ids);
+  return ({ id }) => wanted.has(id);
 };
 
 export const listLocalClients = (args: readonly string[], { sessions }: { readonly sessions: Iterable<Session> }): string => {

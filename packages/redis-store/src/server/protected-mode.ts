@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises';
-import { isLoopback, openPortError } from '@synod/core/internal/text';
+import { checkEntrance, isLoopback } from '@synod/core/internal/text';
 import type { ListenAddress } from '@synod/run/internal/settings';
 import type { ServerSettings } from './settings.js';
 
@@ -8,8 +8,9 @@ const REMEDY =
 
 /** Rejects with `ConfigurationError` (`NO_CREDENTIALS`) if the Redis port would admit clients from other machines without credentials. */
 export const assertProtected = async ({ host, port }: ListenAddress, { users, tls, isInsecure }: ServerSettings): Promise<void> => {
-  if (isInsecure || Object.keys(users).length > 0 || tls?.current().requestCert) return;
+  const isAuthenticated = Object.keys(users).length > 0 || tls?.current().requestCert === true;
   // The server listens on the first address of a name. It reports a name that has none.
-  const found = await lookup(host).catch(() => undefined);
-  if (found !== undefined && !isLoopback(found.address)) throw openPortError('redis', `${host}:${port}`, REMEDY);
+  const found = isAuthenticated || isInsecure ? undefined : await lookup(host).catch(() => undefined);
+  const isLocal = found === undefined || isLoopback(found.address);
+  checkEntrance({ port: 'redis', address: `${host}:${port}`, isLocal, isAuthenticated, remedy: REMEDY }, { isInsecure });
 };

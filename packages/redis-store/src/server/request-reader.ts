@@ -168,7 +168,8 @@ export class RequestReader {
 
   #readLine(text: string, at: number): number {
     const end = text.indexOf('\n', at);
-    if ((end < 0 ? text.length : end) - at > this.bounds.inlineBytes) throw new ProtocolError('too big inline request');
+    if ((end < 0 ? text.length : end) - at > this.bounds.inlineBytes)
+      throw new ProtocolError(`too big inline request (at most ${this.bounds.inlineBytes} bytes)`);
     if (end < 0) return INCOMPLETE;
     const words = splitInlineCommand(text.slice(at, end));
     if (words === undefined) throw new ProtocolError('unbalanced quotes in request');

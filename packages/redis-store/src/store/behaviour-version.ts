@@ -8,7 +8,7 @@
  * | 1 | up to 7 | |
  * | 2 | 8 | Redis's syntax and range for scores, stream ids and counters; 64-bit integers and `struct` in Lua; scripts pay for elements; paged strings; PUBLISH counts in scripts; limits on transactions, patterns and pages |
  * | 3 | 10 | BITFIELD; Redis's checks of HRANDFIELD's count and of `struct.unpack`'s offset; Redis's syntax for numeric strings in Lua and in `bit` |
- * | 4 | 12 | scripts return the reply types of RESP3; their conversions stop at the limits, and name them |
+ * | 4 | 12 | scripts return the reply types of RESP3; their conversions stop at the limits; the error for a large reply names its limit |
  */
 export type Rules = 1 | 2 | 3 | 4;
 

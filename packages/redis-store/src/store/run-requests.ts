@@ -25,6 +25,13 @@ const TRANSACTION_TOO_LONG = new Failure(
   `EXECABORT Transaction discarded because its commands took more than ${MAX_TRANSACTION_STEPS} steps, which would block all nodes: split it into smaller transactions; nothing happened`,
 );
 
+const REPLY_EXCEEDS_LIMIT = new Failure(
+  `ERR reply too large: it may have ${MAX_REPLY_BYTES >> 20} MiB, so ask for less at a time; nothing happened`,
+);
+
+/** Returns the error for a reply that is too large. Older logs replay with a text that does not name the limit. */
+const replyTooLarge = ({ logRules }: Databases): Failure => (logRules >= 4 ? REPLY_EXCEEDS_LIMIT : REPLY_TOO_LARGE);
+
 export const callsIn = (requests: Requests): readonly Call[] =>
   requests.flatMap((request) => ('command' in request ? [request] : request.transaction));
 
@@ -129,7 +136,7 @@ const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => voi
     const stepsBefore = databases.commandSteps;
     // Once the transaction's reply has reached the size limit, answer commands that return data with an error instead of running them. The
     // other commands still run.
-    const reply = remainingBytes <= 0 && returnsValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
+    const reply = remainingBytes <= 0 && returnsValues(call.command, call.args) ? replyTooLarge(databases) : execute(call, databases);
     if (undo !== undefined && reply instanceof ScriptLimitFailure) {
       undo();
       return new Failure(reply.error.replace('ERR', 'EXECABORT Transaction discarded because'));
@@ -153,5 +160,5 @@ const execute = (call: Call, databases: Databases): Reply => {
   const rules = command.rules === 3 ? databases.logRules : command.rules;
   const reply = withRules(rules, () => perform(command, args, databases.at(database), databases));
   if (command.rules >= 2) databases.commandSteps += chargedSteps();
-  return reply;
+  return reply === REPLY_TOO_LARGE ? replyTooLarge(databases) : reply;
 };

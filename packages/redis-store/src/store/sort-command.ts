@@ -34,14 +34,15 @@ const PLAIN: Order = {
 
 /** Parses the options of SORT: `[BY pattern] [LIMIT offset count] [GET pattern …] [ASC|DESC] [ALPHA] [STORE key]`. */
 const parseOrder = (words: Words, mayStore: boolean): Order | Failure => {
-  let order = PLAIN;
+  const get: string[] = [];
+  let order: Order = { ...PLAIN, get };
   for (let i = 0; i < words.length; i++) {
     const option = words[i]!.toUpperCase();
     const left = words.length - i - 1;
     if (option === 'ASC' || option === 'DESC') order = { ...order, descending: option === 'DESC' };
     else if (option === 'ALPHA') order = { ...order, byText: true };
     else if (option === 'BY' && left > 0) order = { ...order, by: words[++i]! };
-    else if (option === 'GET' && left > 0) order = { ...order, get: [...order.get, words[++i]!] };
+    else if (option === 'GET' && left > 0) get.push(words[++i]!);
     else if (option === 'STORE' && left > 0 && mayStore) order = { ...order, to: words[++i]! };
     else if (option === 'LIMIT' && left > 1) {
       const [skip, limit] = [parseInteger(words[i + 1]!), parseInteger(words[i + 2]!)];
