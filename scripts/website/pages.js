@@ -67,6 +67,7 @@ const NAVIGATION = {
       'credentials',
       'helm-chart',
       'values',
+      'determinism',
       'calls',
       'membership',
       'recovery',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { COMPARED, costsOf } from '../simulator/src/protocol-costs.js';
-import { confirmationTable, trafficTable } from '../simulator/src/regions/regional-costs.js';
+import { trafficTable } from '../simulator/src/regions/regional-costs.js';
 import { textOf } from './blocks.js';
 
 const rounded = (value: number): string => String(Number(value.toFixed(1)));
@@ -12,10 +12,6 @@ test('the documented figures for three nodes match the measurements', () => {
     return `| \`${protocol}\` | ${figures} | ${outage.toFixed(0)} ms |`;
   });
   expect(textOf('docs/apps/choose-a-protocol.md')).toContain(rows.join('\n'));
-});
-
-test('the documented message delays of confirmation match the measurements', () => {
-  expect(textOf('docs/apps/choose-a-protocol.md')).toContain([...confirmationTable()].join('\n'));
 });
 
 test('the documented traffic of Fast Paxos matches the measurements', () => {

@@ -60,7 +60,6 @@ test('every command of the manual succeeds on a store in the situation that it i
   };
 
   const before: Readonly<Record<string, () => Promise<void>>> = {
-    'synod transfer --to b': async () => void spawnSync('synod', ['transfer', '--to', 'a'], { env }),
     // Node c has lost its disk.
     'synod members replace c --yes': async () => {
       await end('c');

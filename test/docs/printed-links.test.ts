@@ -9,9 +9,10 @@ const PRINTED: Readonly<Record<string, readonly string[]>> = {
   'docs/install.md': ['bundle'],
   'docs/membership.md': ['# Replace a failed node'],
   'docs/performance.md': ['memory budget', '# When a node runs out of memory'],
+  'docs/reference/determinism.md': ['# Recover from `REPLAY_DIFFERS`', 'changedReplay'],
   'docs/security.md': ['Create the certificates'],
   'docs/troubleshooting.md#undo-a-repair': ['# Undo a repair\n'],
-  'docs/upgrade-your-application.md': ['version', 'REPLAY_DIFFERS'],
+  'docs/upgrade-your-application.md': ['version'],
   'docs/upgrade.md': ['upgrade(', 'log format', 'Logs of earlier releases'],
   'examples/deploy/README.md': ['# Back up and restore'],
 };

@@ -10,6 +10,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { authority } from '../support/certificates.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { bundleOf } from '../support/program.js';
 import { freeEndpoints } from '../transport-zmq/support.js';
 import { blocksOf, textOf, withPackagesOfClone } from './blocks.js';
 
@@ -200,6 +201,8 @@ test('the documented server offers only its route, and its node admits no client
   });
   let output = '';
   for (const stream of [server.child.stdout, server.child.stderr]) stream?.on('data', (text) => (output += text));
+  await Promise.race([server, vi.waitFor(() => expect(output).toContain('"synod init"'), { timeout: 60_000 })]);
+  await exec(process.execPath, [bundleOf('synod'), 'init', '--at', own.SYNOD_OPERATOR], { cwd, env: { ...env, ...own } });
   await Promise.race([server, vi.waitFor(() => expect(output).toMatch(/^listening/m), { timeout: 60_000 })]);
 
   const post = (path: string) => fetch(`http://127.0.0.1:${http}${path}`, { method: 'POST' });

@@ -7,7 +7,7 @@ import { counters, locks, shop as served } from '../../run/shop.js';
 import { freePorts } from '../../support/machine.js';
 const listen = \`127.0.0.1:\${await freePorts(1)}\`;
 const env = { SYNOD_PEERS: listen };
-const server = await startNode({ self: 'a', cluster: colocated(['a']), foundWith: ['a'] }, tcpTransport({ listen }), memoryStorage(), served, counters, locks);
+const server = await startNode({ self: 'a', cluster: colocated(['a']), init: true }, tcpTransport({ listen }), memoryStorage(), served, counters, locks);
 await server.of(served).Account('ada', { deadline: 60_000 }).topUp(5);`;
 const CLIENT = `${SERVER}
 import { remoteActors } from '@synod/durable-actors';
