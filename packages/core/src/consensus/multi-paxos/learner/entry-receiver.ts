@@ -30,6 +30,7 @@ interface EntryReceiverParts {
     | 'onResponse'
     | 'onTimer'
     | 'preferSource'
+    | 'requestNow'
     | 'requestSoon'
   >;
   readonly reports: Pick<ProgressReporter, 'broadcastProgress' | 'resumeAcceptor'>;
@@ -80,7 +81,7 @@ export class EntryReceiver {
   }
 
   /** Handles chosen entries from the local acceptor. */
-  onChosen({ first, entries, commit }: Chosen): void {
+  onChosen({ first, entries, commit, source }: Chosen): void {
     const { replica } = this.healthContext;
     const { catchUp, applyLoop } = this.parts;
     const end = first + entries.length;
@@ -90,6 +91,7 @@ export class EntryReceiver {
     if (end === commit && this.parts.batcher.defers(first, entries)) return;
     this.parts.batcher.flush();
     this.#receiveChosen(first, entries, commit, replica.chain.isConfirming);
+    if (source !== undefined) catchUp.requestNow(source);
   }
 
   /** Handles chosen entries from another learner or an acceptor, which this learner has requested. */

@@ -183,6 +183,13 @@ export class CatchUpClient {
     this.#armTimer(this.retryMs / 6);
   }
 
+  /** Requests the missing entries from `node` without that delay, unless a catch-up is running. */
+  requestNow(node: string): void {
+    if (this.missing() >= this.commit || this.#request !== undefined || this.#awaitsLink || this.fetcher.isActive) return;
+    const isSource = node !== this.context.self.node && this.membershipView.catchUpSources.learners.includes(node);
+    if (isSource && !this.isInTransit) this.requestEntries(this.context.address('learner', node));
+  }
+
   /** Records a peer's response. Call before its entries are executed. */
   onResponse(first: number, entries: readonly Entry[], node: string): void {
     const request = this.#request;
