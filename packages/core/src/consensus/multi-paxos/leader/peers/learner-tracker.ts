@@ -63,9 +63,9 @@ export class LearnerTracker {
     return this.#hasOwn;
   }
 
-  /** Notifies a lagging local learner that phase 1 has started or advanced, so that it does not fetch the same entries. (`RULES.md` §9) */
+  /** Notifies the local learner that phase 1 has started or advanced, so that it does not fetch the same entries. (`RULES.md` §9) */
   onPhase1Progress(): void {
-    if (this.#own.behind > 0) this.effects.send(this.context.address('learner'), { kind: Kind.learnerStateRequest, isInPhase1: true });
+    if (this.#hasOwn) this.effects.send(this.context.address('learner'), { kind: Kind.learnerStateRequest, isInPhase1: true });
   }
 
   /** Records that others may have a leader that this node lacks. The next state request makes the learner poll a peer. (`RULES.md` §9) */
