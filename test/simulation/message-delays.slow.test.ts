@@ -33,7 +33,7 @@ describe.each([
     name: 'Fast Paxos',
     protocol: fastPaxos,
     // A client cannot draft its command, so it sends it to the leader.
-    value: { leader: [2, 3.3], follower: [2, 4], client: [4, 8] },
+    value: { leader: [2, 2], follower: [2, 4], client: [4, 8] },
     confirmedValue: { leader: [3, 3], follower: [3, 5], client: [4, 8] },
     lock: { leader: [4, 4], follower: [4, 8], client: [6, 10] },
     actor: { leader: [2, 2], follower: [3, 3], client: [4, 4] },

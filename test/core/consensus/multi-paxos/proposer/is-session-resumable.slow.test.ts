@@ -4,14 +4,15 @@ import { describe, expect, test } from 'vitest';
 import { DistantCluster } from '../../../../support/distant-cluster.js';
 
 describe.each([
-  ['Multi-Paxos', multiPaxos],
-  ['Fast Paxos', fastPaxos],
-] as const)('an idle session in %s', (_, protocol) => {
+  ['Multi-Paxos', multiPaxos, 4],
+  // The loser of a collision is drafted again.
+  ['Fast Paxos', fastPaxos, 5],
+] as const)('an idle session in %s', (_, protocol, concurrentDelays) => {
   /** Starts a cluster whose leader and first follower have each written once, ten seconds ago. */
   const start = async (settings: Pick<MultiPaxosSettings, 'sessions'> = {}, nodes = ['a', 'b', 'c']) => {
-    // Without drafts and confirmation, a write takes two delays at the leader under either protocol, and with any number of nodes.
+    // A write takes two delays at the leader under either protocol, and with any number of nodes.
     const counter = replicated({
-      protocol: protocol({ ...settings, format: 11, confirm: false }),
+      protocol: protocol({ ...settings }),
       initial: { total: 0 },
       commands: { add: (state) => ++state.total },
     });
@@ -38,12 +39,13 @@ describe.each([
   test('is resumed among five nodes, while another node writes', async () => {
     const { cluster, add, leader, follower } = await start({}, [...'abcde']);
     await cluster.settle(add(leader));
-    expect(await cluster.delaysOf(() => Promise.all([add(leader), add(follower)]))).toBeLessThanOrEqual(4);
+    expect(await cluster.delaysOf(() => Promise.all([add(leader), add(follower)]))).toBeLessThanOrEqual(concurrentDelays);
   });
 
   test("is resumed after two idle minutes, and a follower then needs one more round trip to read the leader's clock", async () => {
     const { cluster, add, leader, follower } = await start();
-    expect(await cluster.run(120_000).delaysOf(() => add(leader))).toBe(2);
+    // The batch is resent with the leader's clock, and a leader announces a pause before it drafts a resent batch.
+    expect(await cluster.run(120_000).delaysOf(() => add(leader))).toBe(2.1);
     expect(await cluster.delaysOf(() => add(follower))).toBe(6);
     expect(await cluster.settle(add(follower))).toBe(5);
   });

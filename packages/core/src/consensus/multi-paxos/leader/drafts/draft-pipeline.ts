@@ -84,8 +84,14 @@ export class DraftPipeline {
 
   /** Proposes entries that change no state, so that the executor can continue across them. */
   proposeStateless(entries: readonly Entry[]): void {
-    this.#stateless = { from: this.#statefulEnd, to: this.phase2.next + entries.length };
-    this.#propose(entries);
+    this.expectStateless(entries.length);
+    this.phase2.propose(entries);
+  }
+
+  /** Call before `count` such entries are proposed. */
+  expectStateless(count: number): void {
+    this.#stateless = { from: this.#statefulEnd, to: this.phase2.next + count };
+    if (this.#end === this.phase2.next) this.#end += count;
   }
 
   /** The slot after the last entry that may change the state. */
@@ -123,7 +129,11 @@ export class DraftPipeline {
     this.#barriers = this.barrier.count;
     this.#waitingSince = this.leader.context.now();
     const continues = this.#version === 0 && this.#end === this.phase2.next;
-    this.executor.request({ version: this.#version, batches, continues }, continues || this.#version > 0 ? undefined : this.#statefulEnd);
+    const mayBeSlow = this.#waiting.some(({ attempt = 1 }) => attempt > 1);
+    this.executor.request(
+      { version: this.#version, batches, continues, mayBeSlow },
+      continues || this.#version > 0 ? undefined : this.#statefulEnd,
+    );
     this.#end = this.executor.isWaiting ? this.phase2.next : undefined;
   }
 

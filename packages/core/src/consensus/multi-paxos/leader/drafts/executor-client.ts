@@ -10,7 +10,10 @@ import type { ExecutorSelector } from './executor-selector.js';
 const ANNOUNCEMENT_DELAY_MS = 2;
 
 /** The work that a request asks for. */
-export type DraftWork = Pick<DraftRequest, 'version' | 'batches' | 'continues'>;
+export interface DraftWork extends Pick<DraftRequest, 'version' | 'batches' | 'continues'> {
+  /** True if a batch is known to be resent, perhaps because it has blocked another leader. */
+  readonly mayBeSlow?: boolean;
+}
 
 interface SentRequest {
   readonly request: DraftRequest;
@@ -52,7 +55,7 @@ export class ExecutorClient {
   }
 
   /** Sends a request, unless it must wait for an executor or an announcement. A flush or a heartbeat then follows. */
-  request({ version, batches, continues }: DraftWork, first = this.phase2.next): void {
+  request({ version, batches, continues, mayBeSlow = false }: DraftWork, first = this.phase2.next): void {
     const { leader, selector } = this;
     const { context, placement } = leader;
     const now = context.now();
@@ -60,7 +63,7 @@ export class ExecutorClient {
     const isPull = version === 0 && batches.length === 0;
     const node = isPull ? this.#node : selector.select(placement, this.#declined, expectedMs);
     if (node === undefined) return;
-    const mayBlock = node === context.self.node && (expectedMs > 0 || version > 0 || batches.some(({ isResent }) => isResent));
+    const mayBlock = node === context.self.node && (expectedMs > 0 || version > 0 || mayBeSlow);
     if (mayBlock && !isPull && !this.#announcePause(now)) return;
     const request: DraftRequest = {
       kind: Kind.draftRequest,
