@@ -1,34 +1,13 @@
 /** A member whose `charge` records the fee in `FEE`, or a client that prints its outcome as a line `result JSON`. */
-import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { replicated } from '@synod/core';
 import { connect, runNode } from '@synod/run';
+import { threads } from '@synod/threads';
+import { ITEMS_PER_CALL, shop } from './drafts-value.mjs';
 
 const ITEMS = 100_000;
-const ITEMS_PER_CALL = 5000;
 const CALLERS = 4;
 const CALL_INTERVAL_MS = 20;
 const LONG = { deadline: 240_000 };
-
-const shop = replicated({
-  name: 'shop',
-  initial: { items: new Map(), charges: [] },
-  commands: {
-    fill: ({ items }, from) => {
-      for (let i = from; i < from + ITEMS_PER_CALL; i++) items.set(i, { name: crypto.randomUUID() });
-    },
-    charge: ({ charges }, id) => charges[charges.push(`${id}:${process.env.FEE}:${Math.random()}`) - 1],
-    loop: () => {
-      writeSync(1, 'entered the fatal command\n');
-      for (;;);
-    },
-    exhaustHeap: () => {
-      writeSync(1, 'entered the fatal command\n');
-      for (const arrays = []; ;) arrays.push(Array(100_000).fill(0.5));
-    },
-  },
-  reads: { all: ({ items, charges }) => ({ items: items.size, charges }) },
-});
 
 const clientRoles = {
   /** Charges until SIGUSR2, and follows the change feed. A failed call or feed ends the process. */
@@ -66,7 +45,7 @@ const clientRoles = {
 };
 
 const [role, argument] = process.argv.slice(2);
-if (role === 'member') await runNode([shop]);
+if (role === 'member') await runNode([shop, ...(argument === 'worker' ? [threads(1, new URL('drafts-value.mjs', import.meta.url))] : [])]);
 else {
   const node = await connect([shop]);
   console.log(`result ${JSON.stringify(await clientRoles[role](node.of(shop), argument))}`);

@@ -12,11 +12,16 @@ const openCluster = async () => {
   const operatorAt = (id: string): string => `127.0.0.1:${cluster.clientPort(id)}`;
   return {
     ids: cluster.ids,
-    startMember: (id: string, FEE: string): Program => {
+    startMember: (id: string, FEE: string, thread = 'main'): Program => {
       const own = { SYNOD_NODE: id, SYNOD_DATA: cluster.directory, SYNOD_OPERATOR: operatorAt(id), FEE };
-      return cluster.spawn([process.execPath, '--max-old-space-size=400', PROGRAM, 'member'], { ...shared, ...own }, cluster.directory);
+      return cluster.spawn(
+        [process.execPath, '--max-old-space-size=400', PROGRAM, 'member', thread],
+        { ...shared, ...own },
+        cluster.directory,
+      );
     },
     startClient: (...args: string[]): Program => cluster.spawn([process.execPath, PROGRAM, ...args], shared, cluster.directory),
+    answersProbe: (id: string) => fetch(`http://${operatorAt(id)}/readyz`).then((response) => response.text()),
     untilReady: (id: string) => expect.poll(async () => (await fetch(`http://${operatorAt(id)}/readyz`)).status).toBe(200),
   };
 };
@@ -48,15 +53,21 @@ test('the rolling deploy of an edited command copies no state, fails no call, an
   expect(members.map(({ output }, i) => output.slice(deployedAt[i])).join()).not.toMatch(/snapshot installed|differently/);
 });
 
-test.each(['loop', 'exhaustHeap'])(
-  'after the processes that ran %s have restarted, that command is refused and the rest of its batch succeeds',
-  async (name) => {
-    const { ids, startMember, startClient } = await openCluster();
+test.each([
+  ['loop', 'main'],
+  ['exhaustHeap', 'main'],
+  ['loop', 'worker'],
+])(
+  'after the processes that ran %s in their %s thread have restarted, that command is refused and the rest of its batch succeeds',
+  async (name, thread) => {
+    const { ids, startMember, startClient, answersProbe } = await openCluster();
     let isSupervised = true;
     const supervise = async (id: string): Promise<void> => {
       while (isSupervised) {
-        const member = startMember(id, 'old');
+        const member = startMember(id, 'old', thread);
         await member.prints('entered the fatal command');
+        // A worker's record reaches the disk through the main thread, as this reply does.
+        if (thread === 'worker') await answersProbe(id);
         await (name === 'loop' ? member.kill() : member.code);
       }
     };

@@ -15,7 +15,7 @@ const MAX_CACHED_KEYS = 1000;
 /** The origin of a ciphertext. The numbers are stored. Release 0.13 takes the byte for a part of the counter. */
 export const Origin = {
   Unknown: 0,
-  /** A record of `Storage.keepUnsynced`, which only a node in log format 11 writes. */
+  /** A record of `Storage.keepUnsynced`, which only a node in log format 11 or later writes. */
   Unsynced: 1,
   /** A node that cannot go back to release 0.13. */
   Upgraded: 2,

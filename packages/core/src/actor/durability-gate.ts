@@ -22,8 +22,8 @@ export interface Journal {
   sharedPositionOf?(covers: number): number;
   append(records: readonly JournalRecord[]): ObservableInput<unknown>;
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): ObservableInput<unknown>;
-  /** See `Storage.keepUnsynced`. */
-  keepUnsynced?(record: JournalRecord): boolean;
+  /** See `Storage.keepUnsynced`. A journal in a worker thread passes an urgent record on without waiting for the current work to end. */
+  keepUnsynced?(record: JournalRecord, isUrgent?: boolean): boolean;
   freeBytes?(): number;
   /** Starts timing an append. Call the returned function once the append is durable. */
   timeAppend?(): () => void;
@@ -146,8 +146,8 @@ export class DurabilityGate {
    * Like `persistLazily`, but the record survives a kill before any later message of `sender` leaves. If the storage cannot do that without
    * a sync, the messages wait for one.
    */
-  persistUnsynced(owner: PendingWrites, record: Uint8Array, sender: PendingWrites): void {
-    if (this.journal.keepUnsynced?.({ role: owner.role, bytes: record })) return this.persistLazily(owner, record);
+  persistUnsynced(owner: PendingWrites, record: Uint8Array, sender: PendingWrites, isUrgent?: boolean): void {
+    if (this.journal.keepUnsynced?.({ role: owner.role, bytes: record }, isUrgent)) return this.persistLazily(owner, record);
     this.persist(owner, record);
     [sender.batch, sender.end] = [owner.batch, owner.end];
   }

@@ -60,6 +60,8 @@ export type Effect<Out extends Message = Message> =
       readonly record: Uint8Array;
       /** @internal Set if the record must survive a kill before the actor's later messages leave. Only the last such record does. */
       readonly survivesKill?: true;
+      /** @internal Set if it must do so even if the running handler never returns. */
+      readonly isUrgent?: boolean;
     }
   /**
    * Atomically deletes the actor's side records (those written with `setAside`), and stores those in `retain` instead, if any. `retain` is
@@ -116,8 +118,8 @@ export class Effects<Out extends Message = Message> {
   }
 
   /** @internal Like `setAsideLazily`, but the role's last such record survives a kill, before any later message leaves. */
-  setAsideUnsynced(record: Uint8Array): void {
-    this.emit({ effect: 'setAsideLazily', record, survivesKill: true });
+  setAsideUnsynced(record: Uint8Array, isUrgent = false): void {
+    this.emit({ effect: 'setAsideLazily', record, survivesKill: true, ...(isUrgent && { isUrgent }) });
   }
 
   clearAside(retain?: Iterable<Uint8Array>): void {

@@ -1,5 +1,6 @@
 import { Observable, type SchedulerLike } from 'rxjs';
 import type { Journal, JournalRecord } from '../actor/durability-gate.js';
+import type { ThreadPort } from '../api/thread-port.js';
 import type { FromThread, RecordsToAppend } from './messages.js';
 import { pack } from './packed-buffers.js';
 import type { PortBatcher } from './port-batcher.js';
@@ -18,6 +19,7 @@ export class WorkerJournalProxy implements Journal {
   keepsUnsynced = false;
 
   constructor(
+    private readonly port: Pick<ThreadPort, 'post'>,
     private readonly portBatcher: PortBatcher<FromThread>,
     private readonly scheduler: SchedulerLike,
     readonly freeBytes: () => number,
@@ -35,8 +37,10 @@ export class WorkerJournalProxy implements Journal {
   }
 
   /** The main thread keeps the record before it forwards the messages that follow it. */
-  keepUnsynced(record: JournalRecord): boolean {
-    (this.portBatcher.next.unsynced ??= new Map()).set(record.role, record.bytes.slice());
+  keepUnsynced(record: JournalRecord, isUrgent = false): boolean {
+    const unsynced = (this.portBatcher.next.unsynced ??= new Map());
+    unsynced.set(record.role, record.bytes.slice());
+    if (isUrgent) this.port.post({ unsynced } satisfies FromThread, []);
     return this.keepsUnsynced;
   }
 

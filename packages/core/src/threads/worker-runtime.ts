@@ -91,6 +91,7 @@ class WorkerRuntime {
     this.#portBatcher = new PortBatcher(port, scheduler, 0, (next, transferList) => this.#completeBatch(next, transferList));
     this.#liveness = new PeerLivenessView(this.#portBatcher, () => scheduler.now());
     this.#journal = new WorkerJournalProxy(
+      port,
       this.#portBatcher,
       scheduler,
       () => this.#liveness.view.freeBytes,

@@ -11,7 +11,7 @@ const HEADER_BYTES = 8;
 
 /**
  * Implements `Storage.keepUnsynced` with a file that holds the last such record of each role. It is never synced, so it outlives a kill,
- * but perhaps no power cut. The first record creates it.
+ * but perhaps no power cut. It is created at once, because a process that hangs after its first record could not do so.
  */
 export class UnsyncedRecords {
   readonly #slots = new Map<string, { readonly position: number; readonly role: Uint8Array }>();
@@ -32,9 +32,9 @@ export class UnsyncedRecords {
     this.#salt = crc32(new TextEncoder().encode(generation));
   }
 
-  /** Reads the file, if the directory's `names` include it. A damaged slot counts as lost in a power cut. */
+  /** Reads the file if the directory's `names` include it, and otherwise creates it. A damaged slot counts as lost in a power cut. */
   *open(names: readonly string[]): Steps<void> {
-    if (!names.includes(UNSYNCED_FILE)) return;
+    if (!names.includes(UNSYNCED_FILE)) return yield* this.#create();
     const file = (this.#file = yield* wait(this.disk.open(UNSYNCED_FILE, 'existing')));
     const bytes = yield* wait(file.read(0, file.size));
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -75,7 +75,7 @@ export class UnsyncedRecords {
     return this.#file.writeNow(slot.position, this.#buffer.subarray(0, end));
   }
 
-  /** If the file cannot be created, as on a full disk, the records are synced to the log instead. */
+  /** If the file cannot be created, as on a full disk, the records are synced to the log instead, and each tries again. */
   *#create(): Steps<void> {
     try {
       this.#file = yield* wait(this.disk.open(UNSYNCED_FILE, 'create'));

@@ -28,8 +28,8 @@ export class DeferredJournal implements Journal {
     return EMPTY;
   }
 
-  keepUnsynced(record: JournalRecord): boolean {
-    return !this.#isDeferring && this.journal.keepUnsynced?.(record) === true;
+  keepUnsynced(record: JournalRecord, isUrgent?: boolean): boolean {
+    return !this.#isDeferring && this.journal.keepUnsynced?.(record, isUrgent) === true;
   }
 
   /** Makes the deferred writes durable, including those that arrive meanwhile. */

@@ -69,7 +69,6 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   [Kind.throwReportTimer]: (role) => role.applyLoop.throws.onThrowReportTimer(),
   [Kind.crashedCommandsReport]: (role, message) => role.crashes.onCrashedCommandsReport(message),
   [Kind.crashedCommandsTimer]: (role) => role.crashes.onCrashedCommandsTimer(),
-  [Kind.crashRecordPrepared]: (role) => role.draftServer.onCrashRecordPrepared(),
   [Kind.repairRetryTimer]: (role) => role.replicaRecovery.onRepairRetryTimer(),
   [Kind.saveStepTimer]: (role) => role.saver.onSaveStepTimer(),
   [Kind.saveRetryTimer]: (role) => role.saver.onSaveRetryTimer(),

@@ -60,9 +60,6 @@ export interface CrashedCommandsReport {
 /** Timer: repeat `CrashedCommandsReport`. */
 export type CrashedCommandsTimer = KindOnly<'synod:crashedCommandsTimer'>;
 
-/** From a learner to itself: its first record of running commands is stored. */
-export type CrashRecordPrepared = KindOnly<'synod:crashRecordPrepared'>;
-
 const WIRE_VERSION = 18;
 
 const batch = structure<RequestedBatch>({ session: index, seq: index, isResent: flag, payload: blob });

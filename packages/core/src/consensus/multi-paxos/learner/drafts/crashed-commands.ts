@@ -38,7 +38,6 @@ export class CrashedCommands {
   #sequence: number;
   #isRunning = false;
   #reports = 0;
-  #preparation: 'none' | 'pending' | 'done' = 'none';
 
   /** Throws `MalformedError`. */
   constructor(private readonly healthContext: HealthContext) {
@@ -68,24 +67,6 @@ export class CrashedCommands {
     if (this.#byBatch.size > MAX_BATCHES) this.#byBatch.delete(this.#byBatch.keys().next().value as string);
   }
 
-  /**
-   * Returns true if commands can be recorded. Otherwise it writes an empty record, after which `onPrepared` is due. A storage may need that
-   * first record to create its file, which it could not finish while a command hangs.
-   */
-  prepare(): boolean {
-    if (this.#preparation === 'none') {
-      const { context, effects } = this.healthContext;
-      this.#preparation = 'pending';
-      this.#write(0, 0, []);
-      effects.send(context.self, { kind: Kind.crashRecordPrepared });
-    }
-    return this.#preparation === 'done';
-  }
-
-  onPrepared(): void {
-    this.#preparation = 'done';
-  }
-
   /** Returns the monitor for a resent batch. `onStepEnded` must follow. */
   monitorOf({ session, seq }: BatchToDraft): CommandMonitor {
     const crashed = this.#byBatch.get(keyOf({ session, seq })) ?? [];
@@ -112,6 +93,6 @@ export class CrashedCommands {
   #write(session: number, seq: number, commands: readonly number[]): void {
     this.#isRunning = commands.length > 0;
     const record = recordOf(RUNNING_COMMAND_TAG, recordField, { sequence: ++this.#sequence, session, seq, commands });
-    this.healthContext.effects.setAsideUnsynced(record);
+    this.healthContext.effects.setAsideUnsynced(record, true);
   }
 }

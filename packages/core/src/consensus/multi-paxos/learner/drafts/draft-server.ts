@@ -31,8 +31,6 @@ interface DraftServerParts {
 
 type RequestId = Pick<DraftRequest, 'ballot' | 'id'>;
 
-const isResent = (batch: RequestedBatch): boolean => batch.isResent;
-
 const precedes = (a: RequestId, b: RequestId | undefined): boolean =>
   b !== undefined && (a.ballot === b.ballot ? a.id < b.id : isLowerBallot(a.ballot, b.ballot));
 
@@ -68,11 +66,6 @@ export class DraftServer {
     if (this.#waiting !== undefined && leader.node !== self) this.parts.batcher.requestCommitIndex(request.first);
   }
 
-  onCrashRecordPrepared(): void {
-    this.parts.crashes.onPrepared();
-    this.proceed();
-  }
-
   /** Answers the waiting request once the replica is ready for it. Call after executing entries. */
   proceed(): void {
     if (this.#waiting === undefined) return;
@@ -84,7 +77,6 @@ export class DraftServer {
     // Spec rule "draft: it has executed the leader's earlier entries, or has drafted them"
     // Spec rule "draft: the writes of format 11 are confirmed"
     if (isAvailable && !continues && (replica.next < request.first || !this.#hasSettledState)) return;
-    if (isAvailable && batches.some(isResent) && !this.parts.crashes.prepare()) return;
     this.#waiting = undefined;
     if (!continues) replica.drafter.dropUnplaced();
     if (!continues || !isAvailable) this.#unsent = [];
