@@ -46,7 +46,7 @@ describe.each([
     const { cluster, add, leader, follower } = await start();
     // The batch is resent with the leader's clock, and a leader announces a pause before it drafts a resent batch.
     expect(await cluster.run(120_000).delaysOf(() => add(leader))).toBe(2.1);
-    expect(await cluster.delaysOf(() => add(follower))).toBe(6);
+    expect(await cluster.delaysOf(() => add(follower))).toBe(6.1);
     expect(await cluster.settle(add(follower))).toBe(5);
   });
 
