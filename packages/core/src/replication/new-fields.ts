@@ -10,6 +10,8 @@ type IsRecord = (value: unknown) => value is Fields;
 /** Matches a word in any of the usual cases of identifiers, and not an id, a number or a date. */
 const NAME = /^[_$]*(?:[\p{Lu}_]+|\p{Lu}?[\p{Ll}\p{Lo}_]+(?:\p{Lu}{1,4}[\p{Ll}_]{2,})*\p{Lu}{0,4})$/u;
 
+export const isName = (key: string): boolean => NAME.test(key);
+
 /** Returns the paths of all fields of `initial`, each before those within it. */
 export const fieldPathsOf = (initial: Fields, isRecord: IsRecord, parent: FieldPath = []): FieldPath[] =>
   Object.entries(initial).flatMap(([key, value]) => {
@@ -56,8 +58,8 @@ export const newFieldPaths = (
     knownKeys ??= keysWithin(parent, known);
     if (knownKeys.has(key)) continue;
     const isVarying =
-      !NAME.test(key) &&
-      (hasVaryingKeys ??= [...knownKeys, ...Object.keys(state)].some((other) => !Object.hasOwn(initial, other) && !NAME.test(other)));
+      !isName(key) &&
+      (hasVaryingKeys ??= [...knownKeys, ...Object.keys(state)].some((other) => !Object.hasOwn(initial, other) && !isName(other)));
     if (!isVarying) found.push([...parent, key]);
   }
   return found;

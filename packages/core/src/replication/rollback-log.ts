@@ -131,7 +131,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
       this.#firstCallNumber++;
       return;
     }
-    const dependsOnFormat = call.version !== undefined || this.machine.legacyReplay !== undefined;
+    const dependsOnFormat = call.version !== undefined || call.declaration !== undefined || this.machine.legacyReplay !== undefined;
     this.#calls.push(dependsOnFormat ? { ...call, format: this.#format } : call);
     this.#bytes += retainedBytesOf(call);
     if (this.#bytes > MAX_RETAINED_BYTES) this.#clear();

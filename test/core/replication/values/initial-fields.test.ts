@@ -7,11 +7,21 @@ import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 type Fields = Record<string, unknown>;
 
+const keyOf = (path: string): string => path.split('.').at(-1)!;
+const parentOf = (value: Fields, path: string): Fields =>
+  path
+    .split('.')
+    .slice(0, -1)
+    .reduce((record, key) => record[key] as Fields, value);
+
 const release = (initial: Fields, protocol = multiPaxos(), version = 1) =>
   replicated({
     initial,
     version,
-    commands: { bump: (value, name: string) => ++(value[name] as number), drop: (value, name: string) => delete value[name] },
+    commands: {
+      bump: (value, path: string) => ++(parentOf(value, path)[keyOf(path)] as number),
+      drop: (value, path: string) => delete parentOf(value, path)[keyOf(path)],
+    },
     reads: { all: (value) => value },
     protocol,
   });
@@ -101,6 +111,70 @@ test('a large initial stays, but a node refuses a new field that exceeds command
   deploy(release({ large, views: 0, another: large }, protocol));
   cluster.run(5000);
   expect(cluster.failures.map(({ message }) => message)).toEqual([expect.stringMatching(/"another".*"migrate"/)]);
+});
+
+test.each(['a kill', 'a graceful stop'])(
+  'after %s, a nested field is added, but neither a deleted one nor another random key',
+  async (stop) => {
+    const initialWith = (stats: Fields) => ({ stats, [crypto.randomUUID()]: 1, admins: { [crypto.randomUUID()]: 1 } });
+    const initial = initialWith({ orders: 0, gone: 0 });
+    const first = release(initial);
+    const { cluster, deploy } = single(first);
+    await cluster.settle(cluster.node('a').of(first).drop('stats.gone'));
+    if (stop === 'a graceful stop') cluster.stopGracefully('a');
+    const client = deploy(release(initialWith({ orders: 5, gone: 0, refunds: 0, byRegion: { eu: 0 } })));
+    expect(await cluster.settle(client.bump('stats.refunds'))).toBe(1);
+    cluster.run(2000);
+    expect(await cluster.settle(client.all())).toEqual({ ...initial, stats: { orders: 0, refunds: 1, byRegion: { eu: 0 } } });
+  },
+);
+
+test('a key that is not a name is added beside others, and only one of the random keys of three nodes', async () => {
+  const first = release({ limits: { 'eu-west': 1 }, admins: {} });
+  const cluster = new VirtualCluster({ parts: [first] }).startAll();
+  await cluster.settle(cluster.node(cluster.leader()).of(first).all());
+  const next = () => release({ limits: { 'eu-west': 1, 'us-east': 2 }, admins: { [crypto.randomUUID()]: 1 } });
+  const clients = [...cluster.running].map((id) => {
+    const part = next();
+    return cluster
+      .stopGracefully(id)
+      .start(id, { parts: [part] })
+      .of(part);
+  });
+  cluster.run(5000);
+  const { limits, admins } = await cluster.settle(clients[0]!.all());
+  expect([limits, Object.values(admins as Fields)]).toEqual([{ 'eu-west': 1, 'us-east': 2 }, [1]]);
+});
+
+test('a group from log format 11 records the nested fields at the switch, and adds only later ones', async () => {
+  const first = release({ stats: { gone: 1, kept: 1 } }, multiPaxos({ format: 11 }));
+  const { cluster, deploy } = single(first);
+  await cluster.settle(cluster.node('a').of(first).drop('stats.gone'));
+  const client = deploy(release({ stats: { gone: 1, kept: 1 } }));
+  await cluster.settle(client.upgrade());
+  cluster.run(2000);
+  expect(await cluster.settle(client.all())).toEqual({ stats: { kept: 1 } });
+  const last = deploy(release({ stats: { gone: 1, kept: 1, added: 1 } }));
+  expect(await cluster.settle(last.all())).toEqual({ stats: { kept: 1, added: 1 } });
+});
+
+test('a nested field that a migration has created never returns, and a later one is added beside it', () => {
+  const first = release({ stats: {} });
+  const migrated = testValue(first.next({ migrate: (): Fields => ({ stats: { gone: 1 }, stock: { gone: 1 } }) }), {
+    from: testValue(first),
+  });
+  for (const path of ['stats.gone', 'stock.gone']) migrated.drop(path);
+  const flattened = release({ stats: { gone: 0, added: 1 }, stock: { gone: 0, added: 1 } }, multiPaxos(), 2);
+  expect(testValue(flattened, { from: migrated }).all()).toEqual({ stats: { added: 1 }, stock: { added: 1 } });
+});
+
+test('a field within a deleted record is not added, and an initial with a cycle gets its new field once', () => {
+  const cyclic = (fields: Fields): Fields => Object.assign(fields, { self: fields });
+  const before = testValue(release({ gone: {}, ring: cyclic({}) }));
+  before.drop('gone');
+  const after = testValue(release({ gone: { added: 0 }, ring: cyclic({ added: 0 }) }), { from: before });
+  expect(after.bump('ring.self.added')).toBe(1);
+  expect(() => after.bump('gone.added')).toThrow('undefined');
 });
 
 test('in log format 11, a command that reaches the log before a new field stores no NaN in it', async () => {

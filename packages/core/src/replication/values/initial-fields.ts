@@ -1,10 +1,13 @@
 import { sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import { decodeField, encodeField } from '../../encoding/field-bytes.js';
 import { blob, list } from '../../encoding/field-codecs.js';
-import { classify, Shape } from './container-contents.js';
+import type { FieldPath } from '../new-fields.js';
+import { classify } from './container-contents.js';
 import { Entries } from './entries.js';
+import { isRecord, outlineOf, pickFields } from './field-outline.js';
 import { isObject } from './owned-object.js';
 import { plainCopy } from './plain-copy.js';
+import type { RecordedFields } from './recorded-fields.js';
 import { SnapshotWriter, valueIn } from './snapshot.js';
 
 /** The `initial` of a program, and the version whose definition has it. */
@@ -13,10 +16,22 @@ export interface ProgramInitial {
   readonly value: unknown;
 }
 
-/** Top-level fields of a program's `initial`, as a log entry holds them. A field without its value is only recorded, and never added. */
+/**
+ * Top-level fields of a program's `initial`, as a log entry holds them. A field without its value is only recorded, and never added. From
+ * log format 12 on, a field that is recorded already may hold just the new fields within it, or just its outline.
+ */
 export interface InitialFields {
   readonly version: number;
   readonly fields: readonly (readonly [name: string] | readonly [name: string, value: unknown])[];
+}
+
+/** The parts of a program's `initial` that the log has yet to record. */
+export interface PendingFields {
+  readonly paths: readonly FieldPath[];
+  /** The top-level fields of which only the outline is needed. */
+  readonly outlined: readonly string[];
+  /** True if the rules of log format 12 have found them. */
+  readonly isNested: boolean;
 }
 
 export interface EncodedFields {
@@ -30,9 +45,6 @@ const chunksField = list(blob, sizeOfBlob(new Uint8Array(0)));
 /** The allowance in bytes for the framing of all fields. */
 const FRAMING_BYTES = 256;
 
-export const isRecord = (value: unknown): value is Record<string, unknown> =>
-  isObject(value) && (classify(value) === Shape.Record || classify(value) === Shape.Dictionary);
-
 /** Returns the size in bytes of the encoding of `data`, or some size above `maxBytes`. */
 const sizeOf = (data: unknown, maxBytes: number): number => {
   let bytes = 0;
@@ -40,18 +52,29 @@ const sizeOf = (data: unknown, maxBytes: number): number => {
   return bytes;
 };
 
-/** Returns the top-level keys of `initial` that `recorded` lacks. */
-export const newFieldNames = ({ value }: ProgramInitial, recorded: ReadonlySet<string>): string[] => {
+const fieldsOf = ({ value }: ProgramInitial): Readonly<Record<string, unknown>> => {
   const hasFields =
     isRecord(value) || (isObject(value) && classify(value) === 'instance' && !('toJSON' in value || value instanceof Entries));
-  return hasFields ? Object.keys(value).filter((name) => !recorded.has(name)) : [];
+  return hasFields ? (value as Record<string, unknown>) : {};
 };
 
-/** Encodes the fields of `initial` that `recorded` lacks, in at most `maxBytes` bytes. Returns undefined if there are none. */
-export const encodeNewFields = (initial: ProgramInitial, recorded: ReadonlySet<string>, maxBytes: number): EncodedFields | undefined => {
-  const { version, value } = initial;
-  const names = newFieldNames(initial, recorded);
-  if (names.length === 0) return undefined;
+/** Returns the parts of `initial` that `recorded` lacks, if any. Without `recorded`, these are all its fields. */
+export const pendingFieldsOf = (
+  initial: ProgramInitial,
+  recorded: RecordedFields | undefined,
+  isNested: boolean,
+): PendingFields | undefined => {
+  const fields = fieldsOf(initial);
+  const paths =
+    recorded && isNested ? recorded.newPathsIn(fields) : Object.keys(fields).flatMap((name) => (recorded?.names.has(name) ? [] : [[name]]));
+  const outlined = recorded && isNested ? recorded.namesWithoutOutlineIn(fields) : [];
+  return paths.length + outlined.length === 0 ? undefined : { paths, outlined, isNested };
+};
+
+/** Encodes pending fields in at most `maxBytes` bytes. Returns undefined if only outlines are pending, and none fits. */
+export const encodeNewFields = (initial: ProgramInitial, pending: PendingFields, maxBytes: number): EncodedFields | undefined => {
+  const { version } = initial;
+  const all = fieldsOf(initial);
   const fields: InitialFields['fields'][number][] = [];
   let left = maxBytes - FRAMING_BYTES;
   let omitted: string | undefined;
@@ -62,11 +85,14 @@ export const encodeNewFields = (initial: ProgramInitial, recorded: ReadonlySet<s
     fields.push(field);
     return true;
   };
-  for (const name of names) {
-    if (add([name, plainCopy(Reflect.get(value as object, name), { unshares: true }).copy])) continue;
+  const copyOf = (field: unknown): unknown => plainCopy(field, { unshares: true }).copy;
+  for (const [name, field] of Object.entries(pickFields(all, pending.paths, pending.isNested))) {
+    if (add([name, copyOf(field)])) continue;
     omitted ??= name;
     if (!add([name])) break;
   }
+  for (const name of pending.outlined) add([name, outlineOf(copyOf(all[name]))]);
+  if (fields.length === 0 && omitted === undefined) return undefined;
   const chunks = Array.from(new SnapshotWriter({ version, fields } satisfies InitialFields).chunks(), (chunk) => new Uint8Array(chunk));
   return { bytes: encodeField(chunksField, chunks), omitted };
 };

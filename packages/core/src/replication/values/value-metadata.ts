@@ -2,6 +2,8 @@ import { concatBytes } from '../../encoding/concat-bytes.js';
 import { IdempotencyTable } from '../idempotency/idempotency-table.js';
 import type { CommandRecord } from '../idempotency/keyed-commands.js';
 import { CommandEnvironment } from './command-environment.js';
+import type { FieldOutline } from './field-outline.js';
+import { RecordedFields } from './recorded-fields.js';
 import { SnapshotReader, SnapshotWriter } from './snapshot.js';
 
 /** The first byte of a snapshot chunk that holds metadata. No chunk of the value itself, apart from the header, starts with it. */
@@ -14,6 +16,7 @@ interface Stored {
   readonly secret: Uint8Array | undefined;
   readonly fieldsVersion: number;
   readonly fieldNames: readonly string[];
+  readonly fieldOutline?: FieldOutline;
   readonly records: readonly CommandRecord[];
   /** The slot and the number of the last command, in a snapshot that is taken within that slot. */
   readonly position?: readonly [index: number, nth: number];
@@ -26,27 +29,25 @@ export class ValueMetadata {
   constructor(
     /** Undefined under a protocol without log formats, which can add no fields either. */
     readonly secret: Uint8Array | undefined,
-    /** The top-level keys that an `initial` or a migration has had. None of them is ever added again. */
-    readonly fieldNames: Set<string>,
-    /** The newest version whose `initial` was recorded. That of an earlier version may have keys that were migrated. */
-    public fieldsVersion: number,
+    public fields: RecordedFields,
     readonly idempotency = new IdempotencyTable<CommandRecord>(),
   ) {
     this.environment = new CommandEnvironment(secret);
   }
 
-  /** Returns the metadata of the next version, whose migration has created the top-level keys `names`. */
-  migrated(names: readonly string[]): ValueMetadata {
-    return new ValueMetadata(this.secret, new Set([...this.fieldNames, ...names]), this.fieldsVersion, this.idempotency);
+  /** Returns the metadata of the next version, whose migration has turned the value `before` into `after`. */
+  migrated(before: unknown, after: unknown): ValueMetadata {
+    return new ValueMetadata(this.secret, this.fields.migrated(before, after), this.idempotency);
   }
 
   /** Inserts the current metadata after the header of a value's snapshot. */
   addTo(snapshot: Iterable<Uint8Array>, isInSlot: boolean): Iterable<Uint8Array> {
-    const { secret, fieldsVersion, fieldNames, idempotency, environment } = this;
+    const { secret, fields, idempotency, environment } = this;
     const stored: Stored = {
       secret,
-      fieldsVersion,
-      fieldNames: [...fieldNames],
+      fieldsVersion: fields.version,
+      fieldNames: [...fields.names],
+      ...(fields.outline && { fieldOutline: fields.outline }),
       records: idempotency.all(),
       ...(isInSlot && { position: [environment.index, environment.nth] }),
     };
@@ -76,8 +77,8 @@ export class MetadataReader {
   }
 
   finish(): ValueMetadata {
-    const { secret, fieldsVersion, fieldNames, records, position = [-1, 0] } = this.#reader.finish() as Stored;
-    const metadata = new ValueMetadata(secret, new Set(fieldNames), fieldsVersion);
+    const { secret, fieldsVersion, fieldNames, fieldOutline, records, position = [-1, 0] } = this.#reader.finish() as Stored;
+    const metadata = new ValueMetadata(secret, new RecordedFields(new Set(fieldNames), fieldsVersion, fieldOutline));
     for (const record of records) metadata.idempotency.set(record);
     [metadata.environment.index, metadata.environment.nth] = position;
     return metadata;
