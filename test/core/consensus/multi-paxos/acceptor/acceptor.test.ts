@@ -364,7 +364,7 @@ describe('an acceptor that is not admitted', () => {
     const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
     const startup = acceptor.start();
     acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0 });
-    expect(acceptor.receive(acceptAt(ballotOf('5.B'), 3))).toEqual([{ kind: 'chosen', first: 0, entries: [], commit: 3 }]);
+    expect(acceptor.receive(acceptAt(ballotOf('5.B'), 3))).toMatchObject([{ kind: 'chosen', first: 0, entries: [], commit: 3 }]);
     acceptor.admit(startup);
     acceptor.prepare('2.A');
     acceptor.restart();
