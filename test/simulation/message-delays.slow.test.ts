@@ -24,9 +24,9 @@ describe.each([
   {
     name: 'Multi-Paxos',
     protocol: multiPaxos,
-    value: { leader: [2, 2], follower: [4, 4], client: [4, 8] },
-    confirmedValue: { leader: [2, 2], follower: [4, 4], client: [4, 8] },
-    lock: { leader: [4, 4], follower: [8, 10], client: [8, 12] },
+    value: { leader: [2, 2], follower: [2, 2], client: [4, 8] },
+    confirmedValue: { leader: [2, 2], follower: [3, 3], client: [4, 8] },
+    lock: { leader: [4, 4], follower: [4, 6], client: [8, 12] },
     actor: { leader: [2, 2], follower: [4, 4], client: [4, 4] },
   },
   {
@@ -61,5 +61,18 @@ describe.each([
     let key = 0;
     while (key < 20 && (await cluster.run(200).delaysOf(() => add(cluster.leader(), key))) > 2) key++;
     expect(await cluster.busyAndIdleDelaysOf((id) => add(id, key), 'client')).toEqual(actor);
+  });
+
+  test('of a write to an actor that a follower hosts, from that follower', async () => {
+    const part = durableActors({ actors: { Counter }, protocol: protocol() });
+    const cluster = await start(part);
+    const follower = ['a', 'b', 'c'].find((id) => id !== cluster.leader()) as string;
+    const delays: number[] = [];
+    for (let key = 0; key < 20; key++) {
+      const add = () => cluster.node(follower).of(part).Counter(`k${key}`).add();
+      await cluster.run(200).delaysOf(add);
+      delays.push(await cluster.run(200).delaysOf(add));
+    }
+    expect(Math.min(...delays)).toBe(2);
   });
 });

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { DistantCluster } from '../support/distant-cluster.js';
 
 test.each([
-  { name: 'Multi-Paxos', protocol: multiPaxos, busy: 4, idle: 4 },
+  { name: 'Multi-Paxos', protocol: multiPaxos, busy: 2, idle: 2 },
   { name: 'Fast Paxos', protocol: fastPaxos, busy: 2, idle: 4 },
 ])('a write in $name waits neither for a new session nor for commitDelay', async ({ protocol, busy, idle }) => {
   const database = sqliteDatabase({ protocol: protocol({ confirm: false }) });

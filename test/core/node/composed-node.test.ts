@@ -267,7 +267,8 @@ describe('a node that fails', () => {
     node.failure$.subscribe((error) => failures.push(error));
     const doomed = follow(node.of(faulty).submit$({ explode: follower }));
     const behind = follow(node.of(faulty).submit$({ add: 1 }));
-    cluster.run(200);
+    // The follower executes before the others, and learns of their outcome when it asks again.
+    cluster.run(1000);
     expect(failures).toHaveLength(1);
     expect(failures[0]?.message).toMatch(
       /^the state machine threw at slot \d+, command 0 of its batch \(13 bytes\): Error: this replica cannot\. Other replicas executed this command/,

@@ -12,6 +12,7 @@ import { draftSpecification } from '../../../packages/core/src/specification/mul
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
 import { lateCommandsSpecification } from '../../../packages/core/src/specification/multi-paxos/late-commands-specification.js';
 import { logTimeSpecification } from '../../../packages/core/src/specification/multi-paxos/log-time-specification.js';
+import { ownReplySpecification } from '../../../packages/core/src/specification/multi-paxos/own-reply-specification.js';
 import { repairSpecification } from '../../../packages/core/src/specification/multi-paxos/repair-specification.js';
 import { settlementSpecification } from '../../../packages/core/src/specification/multi-paxos/settlement-specification.js';
 import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
@@ -109,6 +110,7 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
     // The first is a rule of call outcomes. The others hold because a reply is the outcome of executing a slot.
     except: ['apply: its batch has not been executed', 'pass', 'reply'],
   },
+  "a follower's own replies": { rules: rulesOf(ownReplySpecification), in: [MULTI_PAXOS], except: ['countVotes'] },
   'comparing states': { rules: rulesOf(comparisonSpecification([])), in: [`${MULTI_PAXOS}/learner/divergence`] },
   'repairing states': { rules: rulesOf(repairSpecification([])), in: [MULTI_PAXOS] },
   'forwarded register requests': {

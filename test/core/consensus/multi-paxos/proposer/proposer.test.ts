@@ -75,7 +75,7 @@ describe('a command', () => {
     const tickets = ['x', 'y'].map((command) => t.submit('B', command, 200));
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted');
     const [first] = t.hold('A→B', 'reply');
-    t.cut('A→B', 'C→B').runFor(300);
+    t.lose('A→B').cut('A→B', 'C→B').runFor(300);
     expect(tickets.map((ticket) => t.outcome(ticket))).toEqual(['unknown', 'unknown']);
     t.heal().release([first as Envelope]);
     const again = tickets.map((ticket) => t.retry(ticket));

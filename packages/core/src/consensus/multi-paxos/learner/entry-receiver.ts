@@ -35,7 +35,7 @@ interface EntryReceiverParts {
   >;
   readonly reports: Pick<ProgressReporter, 'broadcastProgress' | 'resumeAcceptor'>;
   readonly snapshots: Pick<SnapshotWriter, 'next' | 'recordGap'>;
-  readonly applyLoop: Pick<ApplyLoop, 'awaitsMark' | 'missing' | 'replyBelow' | 'take'>;
+  readonly applyLoop: Pick<ApplyLoop, 'awaitsMark' | 'missing' | 'replyBelow' | 'replyToOwnBelow' | 'take'>;
   readonly repair: Pick<ReplicaRepair, 'peerReached'>;
   readonly batcher: Pick<ExecutionBatcher, 'defers' | 'defersChecks' | 'flush'>;
   readonly checks: Pick<PostExecutionChecks, 'publishExecuted'>;
@@ -81,14 +81,16 @@ export class EntryReceiver {
   }
 
   /** Handles chosen entries from the local acceptor. */
-  onChosen({ first, entries, commit, source }: Chosen): void {
+  onChosen({ first, entries, commit, source, votedAt }: Chosen): void {
     const { replica } = this.healthContext;
     const { catchUp, applyLoop } = this.parts;
     const end = first + entries.length;
     catchUp.onLeaderEntries(commit);
     // On the leader's node, the entries have been executed already, and are only compared.
     if (Math.max(end, commit) <= replica.next && catchUp.behind === 0) return void applyLoop.take(first, entries);
-    if (end === commit && this.parts.batcher.defers(first, entries)) return;
+    const hasOwnBatch = votedAt !== undefined && entries.some(({ origin }) => origin === this.healthContext.self);
+    if (hasOwnBatch) applyLoop.replyToOwnBelow(end);
+    else if (end === commit && this.parts.batcher.defers(first, entries)) return;
     this.parts.batcher.flush();
     this.#receiveChosen(first, entries, commit, replica.chain.isConfirming);
     if (source !== undefined) catchUp.requestNow(source);

@@ -31,9 +31,10 @@ export class ResponseTimeout {
     return this.#ms;
   }
 
-  onResponse({ firstSentAt, sentAt }: SendTimes, now: number): void {
+  /** `slowdown` is the factor by which the usual response would have taken longer than this one. */
+  onResponse({ firstSentAt, sentAt }: SendTimes, now: number, slowdown = 1): void {
     const elapsedMs = now - firstSentAt;
-    const neededMs = ROUND_TRIP_FACTOR * elapsedMs;
+    const neededMs = ROUND_TRIP_FACTOR * slowdown * elapsedMs;
     // A request may also be resent early, to a new leader. A response within the timeout then bounds the round trip.
     const isMeasured = sentAt === firstSentAt || elapsedMs < this.#ms;
     if (neededMs < this.#ms) this.#set((this.#ms + neededMs) / 2);

@@ -8,6 +8,8 @@ import type { Peer } from './peer-reports.js';
 
 /** Time in ms for which a learner gets a report after each slot, once it has asked for that. */
 const SUBSCRIPTION_MS = 2000;
+/** Max number of replicas among which two are a majority. */
+const MAX_PARTNER_REPLICAS = 3;
 /** Max number of older checksums in a report that helps to locate a difference. */
 const MAX_REPORTED_CHECKSUMS = 64;
 
@@ -45,11 +47,15 @@ export class ReportSender {
   }
 
   /** Call after each slot. */
-  executed({ type, learner }: Entry): void {
-    const { chain, healthContext } = this.voter;
+  executed({ type, learner, origin }: Entry): void {
+    const { chain, electorates, healthContext } = this.voter;
     if (chain.isConfirmed || (chain.head.next !== healthContext.replica.next && type !== EntryType.Barrier)) return;
     const node = learner || this.leader;
-    if (node !== healthContext.self) this.#replying.add(node);
+    if (node === healthContext.self) return;
+    this.#replying.add(node);
+    // Among three voters, this vote completes the majority of a follower that answers its own caller.
+    const { replicas } = electorates.current;
+    if (origin !== healthContext.self && replicas.length <= MAX_PARTNER_REPLICAS && replicas.includes(origin)) this.#replying.add(origin);
   }
 
   /** Responds to a report that asks for one. */
