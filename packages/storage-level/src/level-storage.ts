@@ -98,6 +98,7 @@ export class LevelStorage implements Storage {
   }
 
   append(records: readonly LogRecord[]): Promise<void> {
+    this.#unsynced?.prepare();
     return this.#run(async () => {
       const db = this.#db;
       const length = records.reduce((sum, { bytes }) => sum + bytes.length, 0);

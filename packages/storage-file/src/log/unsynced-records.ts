@@ -11,7 +11,7 @@ const HEADER_BYTES = 8;
 
 /**
  * Implements `Storage.keepUnsynced` with a file that holds the last such record of each role. It is never synced, so it outlives a kill,
- * but perhaps no power cut. It is created at once, because a process that hangs after its first record could not do so.
+ * but perhaps no power cut.
  */
 export class UnsyncedRecords {
   readonly #slots = new Map<string, { readonly position: number; readonly role: Uint8Array }>();
@@ -32,9 +32,9 @@ export class UnsyncedRecords {
     this.#salt = crc32(new TextEncoder().encode(generation));
   }
 
-  /** Reads the file if the directory's `names` include it, and otherwise creates it. A damaged slot counts as lost in a power cut. */
+  /** Reads the file, if the directory's `names` include it. A damaged slot counts as lost in a power cut. */
   *open(names: readonly string[]): Steps<void> {
-    if (!names.includes(UNSYNCED_FILE)) return yield* this.#create();
+    if (!names.includes(UNSYNCED_FILE)) return;
     const file = (this.#file = yield* wait(this.disk.open(UNSYNCED_FILE, 'existing')));
     const bytes = yield* wait(file.read(0, file.size));
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -55,11 +55,17 @@ export class UnsyncedRecords {
     return withLastRecords(roles, this.#recovered);
   }
 
+  /**
+   * Starts to create the file, if it is missing. Call with each append: a process that hangs after its first record could not create it,
+   * and a node that only reads the directory must leave it unchanged.
+   */
+  prepare(): void {
+    if (this.#file === undefined && !this.#isClosed) this.#creating ??= start(() => this.#create());
+  }
+
   /** Returns false if the record was not written. */
   keep({ role, bytes }: LogRecord): boolean {
-    if (this.#isClosed) return false;
-    if (this.#file === undefined) this.#creating ??= start(() => this.#create());
-    if (this.#file?.writeNow === undefined) return false;
+    if (this.#isClosed || this.#file?.writeNow === undefined) return false;
     let slot = this.#slots.get(role);
     if (slot === undefined) {
       this.#slots.set(role, (slot = { position: this.#end, role: new TextEncoder().encode(role) }));
