@@ -87,7 +87,7 @@ describe('S4.4: a duplicate', () => {
   test('a batch that lands in two slots is executed once, and both answers are the same', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('B', 'x');
-    t.deliver('B→A', 'request').deliver('A→B,C', 'accept').deliver('B,C→A', 'accepted').lose('A→B', 'reply');
+    t.deliver('B→A', 'request').deliver('A→B,C', 'accept').deliver('B,C→A', 'accepted').lose('A→B');
     t.submit('A', 'y');
     t.deliverAll();
     expect(t.outcome(x)).toBeUndefined();

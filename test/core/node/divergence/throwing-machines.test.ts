@@ -53,7 +53,8 @@ test.each([
     reason: { name: 'RefusedError', code: 'COMMAND_THREW', message: expect.stringMatching(/threw at slot \d+.* no effect/) },
   });
   expect(done).toEqual({ status: 'fulfilled', value: 3 });
-  expect(reasons[0]).toMatch(/threw at .*: Error\.$/);
+  // The leader reports the throw, perhaps after a follower has answered its caller.
+  await expect.poll(() => reasons[0]).toMatch(/threw at .*: Error\.$/);
   expect(await nodes[2].of(counters).submit(4)).toBe(7);
   const again = await start(counters);
   expect(await Promise.all(again.map((node) => node.of(counters).query('total')))).toEqual([7, 7, 7]);

@@ -13,7 +13,11 @@ describe('a leader that receives reads', () => {
     const leader = new Phase2Bench('a', ABC_PLACEMENT, options);
     const phase2 = { commit: 5, isReadQuorum: ABC_PLACEMENT.quorum.isPhase2 } as unknown as Phase2;
     const asked: string[] = [];
-    const decisions = { heartbeat: () => void asked.push('heartbeat'), announce: () => void asked.push('announce') };
+    const decisions = {
+      votes: { announcedEnd: 0 },
+      heartbeat: () => void asked.push('heartbeat'),
+      announce: () => void asked.push('announce'),
+    };
     return {
       reads: new LinearizableReads(leader.context, phase2, decisions as unknown as DecisionAnnouncer, () => 'lease'),
       asked,
