@@ -164,8 +164,8 @@ describe.each(['a', 'c'])('without confirmation, while %s leads', (leader) => {
   test('a replica on which a logged statement fails is repaired', async () => {
     const { clients, expectRepaired } = await startDamaged("INSERT INTO items VALUES (5, 'ink')");
     const outcome = await Promise.allSettled([clients[0].execute("INSERT INTO items VALUES (2, 'ink')")]);
-    // The leader's replica produces the reply.
-    expect(outcome).toMatchObject([leader === 'c' ? { reason: { code: 'UNKNOWN_OUTCOME' } } : { status: 'fulfilled' }]);
+    // The caller's own replica produces the reply.
+    expect(outcome).toMatchObject([{ status: 'fulfilled' }]);
     await expectRepaired('SELECT id FROM items ORDER BY id', [1, 2]);
   });
 
