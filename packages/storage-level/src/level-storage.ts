@@ -98,7 +98,6 @@ export class LevelStorage implements Storage {
   }
 
   append(records: readonly LogRecord[]): Promise<void> {
-    this.#unsynced?.prepare();
     return this.#run(async () => {
       const db = this.#db;
       const length = records.reduce((sum, { bytes }) => sum + bytes.length, 0);
@@ -196,7 +195,7 @@ export class LevelStorage implements Storage {
         }
         const unsynced = (this.#unsynced = new UnsyncedRecords(disk, generation));
         const names = await firstValueFrom(disk.list());
-        await runSteps(() => unsynced.open(names));
+        await runSteps(() => unsynced.open(names, found.position === 0));
         [this.#database, this.#directory, this.#diskSpaceBudget] = [db, lockedDirectory, budget];
         return { generation, position: found.position, roles: unsynced.addTo(roles) };
       } catch (error) {

@@ -22,10 +22,9 @@ describe.each<[string, (at: string) => Storage]>([
     const at = directory();
     const storage = storageIn(at);
     await done(storage.open(IDENTITY));
-    // The first append creates the file.
-    await append(storage, 'synced');
-    await expect.poll(() => storage.keepUnsynced?.(record('a longer, older record'))).toBe(true);
+    expect(storage.keepUnsynced?.(record('a longer, older record'))).toBe(true);
     expect([record('last'), record('other', LEARNER)].map((kept) => storage.keepUnsynced?.(kept))).toEqual([true, true]);
+    await append(storage, 'synced');
     await done(storage.close());
     expect(storage.keepUnsynced?.(record('after the close'))).toBe(false);
     return at;

@@ -11,7 +11,8 @@ const HEADER_BYTES = 8;
 
 /**
  * Implements `Storage.keepUnsynced` with a file that holds the last such record of each role. It is never synced, so it outlives a kill,
- * but perhaps no power cut.
+ * but perhaps no power cut. A new data directory gets it at once, because a process that hangs at its first record cannot wait for it.
+ * An older directory gets it with that record, so that opening one changes nothing.
  */
 export class UnsyncedRecords {
   readonly #slots = new Map<string, { readonly position: number; readonly role: Uint8Array }>();
@@ -33,8 +34,8 @@ export class UnsyncedRecords {
   }
 
   /** Reads the file, if the directory's `names` include it. A damaged slot counts as lost in a power cut. */
-  *open(names: readonly string[]): Steps<void> {
-    if (!names.includes(UNSYNCED_FILE)) return;
+  *open(names: readonly string[], isNewDirectory: boolean): Steps<void> {
+    if (!names.includes(UNSYNCED_FILE)) return isNewDirectory ? yield* this.#create() : undefined;
     const file = (this.#file = yield* wait(this.disk.open(UNSYNCED_FILE, 'existing')));
     const bytes = yield* wait(file.read(0, file.size));
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -55,17 +56,11 @@ export class UnsyncedRecords {
     return withLastRecords(roles, this.#recovered);
   }
 
-  /**
-   * Starts to create the file, if it is missing. Call with each append: a process that hangs after its first record could not create it,
-   * and a node that only reads the directory must leave it unchanged.
-   */
-  prepare(): void {
-    if (this.#file === undefined && !this.#isClosed) this.#creating ??= start(() => this.#create());
-  }
-
   /** Returns false if the record was not written. */
   keep({ role, bytes }: LogRecord): boolean {
-    if (this.#isClosed || this.#file?.writeNow === undefined) return false;
+    if (this.#isClosed) return false;
+    if (this.#file === undefined) this.#creating ??= start(() => this.#create());
+    if (this.#file?.writeNow === undefined) return false;
     let slot = this.#slots.get(role);
     if (slot === undefined) {
       this.#slots.set(role, (slot = { position: this.#end, role: new TextEncoder().encode(role) }));
