@@ -86,6 +86,8 @@ describe('a node that restarts on an old copy of its disk', () => {
         world.runFor(5000);
       } catch (error) {
         if (error instanceof InvariantViolation && error.code === invariant) return true;
+        // A node may notice the differing entry, and stop before the violation.
+        if (error instanceof InvariantViolation && error.message.includes('some nodes run on old copies')) return false;
         throw error;
       }
       return false;
