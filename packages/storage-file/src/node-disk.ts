@@ -88,6 +88,8 @@ const makeDirectory = async (directory: string): Promise<void> => {
  * that process is refused at the first file that is in use.
  */
 export class NodeDisk implements Disk {
+  /** @internal */
+  readonly isFileSystem = true;
   readonly directory: string;
   #lock: FileLock | undefined;
   /** Detects whether the locked directory has been moved or replaced. */

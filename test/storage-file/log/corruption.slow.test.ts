@@ -227,7 +227,7 @@ test('recovery deletes an old checkpoint only after it has verified the new one'
 
 test('any data file without an identity file is refused and left in place', () => {
   for (const name of original.names.keys()) {
-    if (name === 'IDENTITY' || name === 'UNSYNCED') continue;
+    if (name === 'IDENTITY') continue;
     const disk = new MemoryDisk();
     disk.put(name, original.contents(name));
     expect(follow(storageOn(disk).storage.open(IDENTITY)), name).toMatchObject({ error: { code: 'DAMAGED_IDENTITY' } });

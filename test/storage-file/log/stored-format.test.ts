@@ -16,7 +16,6 @@ test('the same calls always produce the same bytes in every kind of file', () =>
   expect([...disk.names.keys()].sort().map((name) => `${name} ${digestOf(name)}`)).toEqual([
     'CONTENTS 674ed28ab7419748',
     'IDENTITY 39273855a6cd09db',
-    'UNSYNCED e3b0c44298fc1c14',
     'checkpoint-0000000001 49efa04cb7ec290f',
     'segment-0000000001 8a65e41bb92b65fa',
     'segment-0000000002 cc1570092f23de08',

@@ -11,8 +11,8 @@ const HEADER_BYTES = 8;
 
 /**
  * Implements `Storage.keepUnsynced` with a file that holds the last such record of each role. It is never synced, so it outlives a kill,
- * but perhaps no power cut. A new data directory gets it at once, because a process that hangs at its first record cannot wait for it.
- * An older directory gets it with that record, so that opening one changes nothing.
+ * but perhaps no power cut. The first record creates it, so that opening a directory changes nothing. A new directory on a file system
+ * gets it at once, because a process that hangs at its first record cannot wait for it.
  */
 export class UnsyncedRecords {
   readonly #slots = new Map<string, { readonly position: number; readonly role: Uint8Array }>();
@@ -35,7 +35,7 @@ export class UnsyncedRecords {
 
   /** Reads the file, if the directory's `names` include it. A damaged slot counts as lost in a power cut. */
   *open(names: readonly string[], isNewDirectory: boolean): Steps<void> {
-    if (!names.includes(UNSYNCED_FILE)) return isNewDirectory ? yield* this.#create() : undefined;
+    if (!names.includes(UNSYNCED_FILE)) return isNewDirectory && this.disk.isFileSystem ? yield* this.#create() : undefined;
     const file = (this.#file = yield* wait(this.disk.open(UNSYNCED_FILE, 'existing')));
     const bytes = yield* wait(file.read(0, file.size));
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
