@@ -1,12 +1,10 @@
 import { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
-import { hasDrafts } from '../replication/format-rules.js';
 import { plainCopy } from '../replication/values/plain-copy.js';
-import { hasOwnState } from '../replication/values/wrapper-registry.js';
-import { unwrapManagedState } from '../replication/versioned-machine.js';
 import { oneLine } from '../text/sanitize-line.js';
 import { STATE_MACHINE, STATE_MACHINES } from '../wiring/injection-tokens.js';
 import { contentsOf, textOf } from './canonical-string.js';
+import { isDrafting } from './is-drafting.js';
 import { withShiftedClock } from './shift-global-date.js';
 
 /**
@@ -28,8 +26,7 @@ export const appliedTwice = (): ContainerModule =>
       const apply = machine.apply.bind(machine);
       const restart = (): void => copy.restore(Array.from(machine.snapshot(), (chunk) => chunk.slice()));
       machine.apply = (command, at) => {
-        const managed = unwrapManagedState(machine);
-        if (managed?.isTracked && hasDrafts(managed.format ?? 0) && !hasOwnState(machine)) return apply(command, at);
+        if (isDrafting(machine)) return apply(command, at);
         restart();
         const copyResult = withShiftedClock(() => copy.apply(plainCopy(command).copy, at));
         const result = apply(command, at);

@@ -9,6 +9,7 @@ import { colocated } from '../wiring/topology.js';
 import { allFaults } from './faults/index.js';
 import type { NodeParts } from './host.js';
 import { SameAnswers } from './invariants/same-answers.js';
+import { isDrafting } from './is-drafting.js';
 import { RollingUpgradeOperator } from './rolling-upgrade-operator.js';
 import { SeededRandom } from './seeded-random.js';
 import { simulate } from './simulate.js';
@@ -127,6 +128,7 @@ const resultReporter = ({ id, scheduler }: NodeParts, program: string, answers: 
       };
       let slot = -1;
       machine.apply = (command, at) => {
+        if (isDrafting(machine)) return apply(command, at);
         if (id === ALWAYS_RESTORED_NODE && at.index !== slot) restore(Array.from(machine.snapshot(), (chunk) => chunk.slice()));
         slot = at.index;
         try {
