@@ -10,7 +10,7 @@ export const leaderDies: Lesson = {
     acts: [
       { at: 800, do: 'propose', node: 'a', text: 'milk' },
       { at: 980, do: 'propose', node: 'a', text: 'tea' },
-      { at: 1020, do: 'kill', node: 'c' },
+      { at: 1006.2, do: 'kill', node: 'c' },
     ],
   },
   from: 1006,

@@ -20,7 +20,7 @@ export const gap: Lesson = {
       { at: 1045, do: 'kill', node: 'c' },
     ],
   },
-  from: 1004,
+  from: 1006,
   captions: [
     {
       text: 'The leader, node c, has proposed tea for slot 5. Its links to a and b are cut, so both messages are lost.',

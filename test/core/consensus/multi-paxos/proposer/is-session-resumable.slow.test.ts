@@ -4,10 +4,10 @@ import { describe, expect, test } from 'vitest';
 import { DistantCluster } from '../../../../support/distant-cluster.js';
 
 describe.each([
-  ['Multi-Paxos', multiPaxos, 4],
+  ['Multi-Paxos', multiPaxos, 4, 4.1],
   // The loser of a collision is drafted again.
-  ['Fast Paxos', fastPaxos, 5],
-] as const)('an idle session in %s', (_, protocol, concurrentDelays) => {
+  ['Fast Paxos', fastPaxos, 5, 6.1],
+] as const)('an idle session in %s', (_, protocol, concurrentDelays, staleClockDelays) => {
   /** Starts a cluster whose leader and first follower have each written once, ten seconds ago. */
   const start = async (settings: Pick<MultiPaxosSettings, 'sessions'> = {}, nodes = ['a', 'b', 'c']) => {
     // A write takes two delays at the leader under either protocol, and with any number of nodes.
@@ -46,7 +46,7 @@ describe.each([
     const { cluster, add, leader, follower } = await start();
     // The batch is resent with the leader's clock, and a leader announces a pause before it drafts a resent batch.
     expect(await cluster.run(120_000).delaysOf(() => add(leader))).toBe(2.1);
-    expect(await cluster.delaysOf(() => add(follower))).toBe(6.1);
+    expect(await cluster.delaysOf(() => add(follower))).toBe(staleClockDelays);
     expect(await cluster.settle(add(follower))).toBe(5);
   });
 
