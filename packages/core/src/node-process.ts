@@ -57,6 +57,7 @@ export interface Builtins {
   'node:v8': {
     getHeapStatistics(): { readonly heap_size_limit: number; readonly used_heap_size: number; readonly external_memory: number };
     getHeapSpaceStatistics(): readonly { readonly space_name: string; readonly space_used_size: number }[];
+    readonly promiseHooks: { onInit(hook: (promise: unknown, parent: unknown) => void): () => void };
     setFlagsFromString(flags: string): void;
     GCProfiler: new () => { start(): void; stop(): { readonly statistics: readonly { readonly gcType: string }[] } };
   };

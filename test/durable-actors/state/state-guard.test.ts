@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
@@ -5,19 +6,19 @@ import { describe, expect, test } from 'vitest';
 
 type Counts = Record<string, number>;
 
-/** Returns a function that runs its argument in a turn of one actor. */
-const actorWith = async <State extends object>(initial: () => State) => {
+/** Returns a function that runs its argument in a turn of one actor, whose method is passed `argument`. */
+const actorWith = async <State extends object>(initial: () => State, argument?: string) => {
   let body = (_: State): unknown => undefined;
   class Actor extends DurableActor {
     state = initial();
-    run() {
+    run(_?: string) {
       return body(this.state);
     }
   }
   const { actors } = await testActors(durableActors({ actors: { Actor } }));
   return (next: typeof body): Promise<unknown> => {
     body = next;
-    return actors.Actor('key').run();
+    return actors.Actor('key').run(argument);
   };
 };
 
@@ -26,7 +27,7 @@ describe.each([
   ['the lossless encoding', new Date(0)],
 ])('in a state that is stored as %s', (_, extra) => {
   test.each(['constructor', '__proto__', '__defineGetter__'])('%s is an ordinary key', async (key) => {
-    const run = await actorWith(() => ({ extra, counts: {} as Counts, byUser: {} as Record<string, Counts> }));
+    const run = await actorWith(() => ({ extra, counts: {} as Counts, byUser: {} as Record<string, Counts> }), key);
     const count = (counts: Counts): number => (counts[key] = (counts[key] ?? 0) + 1);
     expect(await run(({ counts }) => key in counts)).toBe(false);
     for (const expected of [1, 2])
@@ -36,8 +37,8 @@ describe.each([
   });
 });
 
-test('no path of keys leads a write out of the state', async () => {
-  const run = await actorWith(() => ({ record: {}, list: [] }));
+test.each(['constructor', undefined])('no path of keys leads a write out of the state, with the argument %s', async (argument) => {
+  const run = await actorWith(() => ({ record: {}, list: [] }), argument);
   const keys = ['constructor', '__proto__', 'prototype', 'toString', 'hasOwnProperty', 'push', 'map', 'call'];
   const paths = keys.flatMap((first) => [[first], ...keys.map((second) => [first, second])]);
   for (const path of ['record', 'list'].flatMap((field) => paths.map((rest) => [field, ...rest]))) {
@@ -56,20 +57,20 @@ test('no path of keys leads a write out of the state', async () => {
 
 test.each(['constructor', '__proto__'])('%s is ordinary at every level of a path that one turn creates', async (key) => {
   type Tree = { [key: string]: Tree };
-  const run = await actorWith((): Tree => ({}));
+  const run = await actorWith((): Tree => ({}), key);
   await run((state) => void ['a', 'b', key, 'polluted'].reduce((parent, each) => (parent[each] ??= {}), state));
   expect(await run((state) => JSON.stringify(state))).toBe(`{"a":{"b":{"${key}":{"polluted":{}}}}}`);
   expect('polluted' in Object).toBe(false);
 });
 
 test('an empty record in an array that the turn has assigned has ordinary keys', async () => {
-  const run = await actorWith(() => ({ rows: [] as Counts[] }));
+  const run = await actorWith(() => ({ rows: [] as Counts[] }), 'constructor');
   expect(await run((state) => typeof (state.rows = [{}])[0]?.constructor)).toBe('undefined');
 });
 
 test.each(['constructor', '__proto__'])('%s is an ordinary key of a record with fields that the turn has assigned', async (key) => {
   const count = (counts: Counts): number => (counts[key] = (counts[key] ?? 0) + 1);
-  const run = await actorWith(() => ({ byUser: {} as Record<string, Counts>, nested: {} as Record<string, Map<number, Counts[]>> }));
+  const run = await actorWith(() => ({ byUser: {} as Record<string, Counts>, nested: {} as Record<string, Map<number, Counts[]>> }), key);
   expect(await run(({ byUser }) => count((byUser.ada ??= { total: 0 })))).toBe(1);
   expect(await run(({ nested }) => count((nested.all = new Map([[1, [{ total: 0 }]]])).get(1)![0]!))).toBe(1);
   const shared = { total: 0 };
@@ -88,7 +89,49 @@ test('in an async method, an assigned record stays ordinary until it is read fro
     }
   }
   const { actors } = await testActors(durableActors({ actors: { Actor } }));
-  expect(await actors.Actor('key').run()).toEqual([true, 'undefined', true]);
+  expect(await actors.Actor('key').run()).toEqual([true, 'function', true]);
+  expect(await actors.Actor('constructor').run()).toEqual([true, 'undefined', true]);
+});
+
+test('stored objects have their constructor, so strict comparisons work', async () => {
+  const literal = () => ({ tags: ['a'], nested: { n: 1 }, byId: new Map([[1, { n: 1 }]]), at: new Date(1) });
+  const run = await actorWith(() => ({ old: literal(), added: literal() }));
+  const compare = (part: ReturnType<typeof literal>): boolean => {
+    assert.deepStrictEqual(part, literal());
+    assert.deepStrictEqual(literal(), part);
+    expect(part).toStrictEqual(literal());
+    return part.constructor === Object && part.tags.constructor === Array;
+  };
+  await run((state) => void state.old.nested.n++);
+  await run((state) => void state.old.nested.n--);
+  expect(await run((state) => [compare(state.old), compare((state.added = literal()))])).toEqual([true, true]);
+});
+
+test('a write to a built-in is undone while its async method waits, and fails only that method', async () => {
+  const { promise: gate, resolve: open } = Promise.withResolvers<void>();
+  const [compared, written] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  class Actor extends DurableActor {
+    state = { carts: {} as Record<string, Counts> };
+    async compare() {
+      const isPlain = this.state.carts.constructor === Object;
+      compared.resolve();
+      await gate;
+      return isPlain;
+    }
+    async add(user: string) {
+      (this.state.carts[user.toLowerCase()] ??= {}).pens = 1;
+      written.resolve();
+      await gate;
+    }
+  }
+  const { actors } = await testActors(durableActors({ actors: { Actor } }));
+  const comparing = actors.Actor('a').compare();
+  await compared.promise;
+  const adding = actors.Actor('b').add('Constructor');
+  await written.promise;
+  expect('pens' in Object).toBe(false);
+  open();
+  expect(await Promise.allSettled([comparing, adding])).toMatchObject([{ value: true }, { reason: { code: 'BAD_KEY' } }]);
 });
 
 describe('a symbol key fails the turn', () => {
@@ -116,9 +159,9 @@ test('a property of a Map fails the turn that sets it', async () => {
   await expect(run(({ byId }) => void Object.assign(byId, { ada: 1 }))).rejects.toMatchObject({ code: 'LOST_WRITE' });
 });
 
-test('isDeepStrictEqual compares parts of the state with literals', async () => {
+test('isDeepStrictEqual compares parts of the state with literals, although the argument hides their constructor', async () => {
   const literal = () => ({ tags: ['a'], empty: {} });
-  const run = await actorWith(() => ({ old: literal(), added: {} }));
+  const run = await actorWith(() => ({ old: literal(), added: {} }), 'constructor');
   const compare = (part: object) => [isDeepStrictEqual(part, literal()), isDeepStrictEqual(literal(), part), isDeepStrictEqual(part, {})];
   expect(await run(({ old }) => compare(old))).toEqual([true, true, false]);
   expect(await run((state) => compare((state.added = literal())))).toEqual([true, true, false]);

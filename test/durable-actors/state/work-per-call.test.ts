@@ -38,7 +38,7 @@ describe.each([
   { view: 'a read-only view of a frozen array', refuseChange: refuse, prepare: Object.freeze, calls: READS },
 ])('through $view', ({ refuseChange, prepare, calls }) => {
   test.each(calls)('%s does the same work at ten times the size', (call) => {
-    const show = (list: Items): Items => new StateGuard(refuseChange).view(list);
+    const show = (list: Items): Items => new StateGuard(undefined, refuseChange).view(list);
     expect(workOf(200, prepare, show, call)).toBe(workOf(20, prepare, show, call));
   });
 });

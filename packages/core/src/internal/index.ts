@@ -87,6 +87,7 @@ export {
 export { COMPLETE_CHECKSUM_FORMAT, CONFIRMED_FORMAT, SCRIPT_REPLIES_FORMAT, sameEntry, sizeOfEntry } from '../replication/log/entry.js';
 export type { QuorumRule } from '../replication/log/membership.js';
 export { type FieldPath, fieldPathsOf, newFieldPaths, parentOf } from '../replication/new-fields.js';
+export { BuiltInAccess } from '../replication/values/built-in-access.js';
 export { convertForDeepEqual } from '../replication/values/deep-equal-support.js';
 export { InheritedMembers } from '../replication/values/inherited-members.js';
 export { ignoreUnhandledLateErrors, lateErrors } from '../replication/values/late-errors.js';

@@ -1,5 +1,5 @@
 import { RefusedError } from '@synod/core';
-import { InheritedMembers } from '@synod/core/internal';
+import { type BuiltInAccess, InheritedMembers } from '@synod/core/internal';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type EncodingHint, minJsonSize } from '../encoding/values.js';
@@ -25,9 +25,13 @@ const itemsOf = (object: object): unknown[] => (isCollection(object) ? [...objec
 const isFrozenProperty = (object: object, key: PropertyKey): boolean =>
   !Object.isExtensible(object) && Reflect.getOwnPropertyDescriptor(object, key)?.writable === false;
 
+export const methodAsDataError = (): RefusedError => {
+  const problem = 'a key such as "constructor" or "toString" names an inherited method, which was used as data of the state';
+  return new RefusedError('BAD_KEY', `${problem}. Check for it with Object.hasOwn, or keep arbitrary keys in a Map`);
+};
+
 const refuseMethod = (): never => {
-  const problem = 'a key such as "toString" or "hasOwnProperty" names an inherited method, which was used as data of the state';
-  throw markPermanent(new RefusedError('BAD_KEY', `${problem}. Check for it with Object.hasOwn, or keep arbitrary keys in a Map`));
+  throw markPermanent(methodAsDataError());
 };
 
 const refuseSymbolKey = (key: symbol): never => {
@@ -48,14 +52,18 @@ export const checkSymbolKeys = (object: object): void => {
 
 /** The guard of each record that has the temporary prototype. */
 const GUARDS = new WeakMap<object, StateGuard>();
-const MEMBERS = new InheritedMembers(refuseMethod, (record, value, key) => {
-  if (typeof key === 'symbol') refuseSymbolKey(key);
-  if (isObject(value)) GUARDS.get(record)?.protectRecords(value);
-});
+const MEMBERS = new InheritedMembers(
+  refuseMethod,
+  (record, value, key) => {
+    if (typeof key === 'symbol') refuseSymbolKey(key);
+    if (isObject(value)) GUARDS.get(record)?.protectRecords(value);
+  },
+  (record) => GUARDS.get(record)?.access,
+);
 
 /**
- * Gives a method its access to a loaded state, through views that are created as it reaches each object. The views treat `constructor` and
- * `__proto__` as ordinary keys, and refuse changes once the guard is closed, also through references that the method has kept.
+ * Gives a method its access to a loaded state, through views that are created as it reaches each object. The views hide inherited members
+ * (`InheritedMembers`), and refuse changes once the guard is closed, also through references that the method has kept.
  *
  * An object that the method puts into the state gets no view. It keeps its identity, and may belong to other code, such as a service.
  * Instead, its records get a temporary prototype with the same keys. An async method may pass them to libraries that check prototypes, so
@@ -98,6 +106,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
 
   /** With `refuseChange`, the guard is closed from the start. */
   constructor(
+    readonly access: BuiltInAccess | undefined,
     refuseChange?: RefuseChange,
     private readonly isAsync = false,
   ) {
@@ -169,7 +178,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     const value = target[key];
     if (typeof value === 'function' && !Object.hasOwn(target, key)) {
       if (typeof key !== 'string') return value;
-      return (Array.isArray(target) && StateGuard.#ARRAY_MUTATORS.get(key)) || MEMBERS.get(target, key, value);
+      return (Array.isArray(target) && StateGuard.#ARRAY_MUTATORS.get(key)) || MEMBERS.get(target, key, value, this.access);
     }
     if (!isObject(value)) return value;
     if (key === '__proto__' && !Object.hasOwn(target, key)) return undefined;
@@ -192,6 +201,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   }
 
   set(target: Data, key: PropertyKey, value: unknown): boolean {
+    MEMBERS.checkAssignment(key, value, this.access);
     const stored = this.adopt(value, target);
     if (typeof key === 'symbol') refuseSymbolKey(key);
     if (Array.isArray(target)) {

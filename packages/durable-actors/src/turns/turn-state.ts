@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { RefusedError } from '@synod/core';
+import type { BuiltInAccess } from '@synod/core/internal';
 import { constructInTurn, type DurableActor, interceptStateReads } from '../api/durable-actor.js';
 import type { RegisteredClass } from '../api/registered-class.js';
 import { runIsolated } from '../context/async-context.js';
@@ -69,6 +70,7 @@ export class TurnState {
     createActor: () => DurableActor,
     refuseChange: (() => never) | undefined,
     isAsync: boolean,
+    private readonly access: BuiltInAccess,
   ) {
     this.actor = createActor();
     const initial = actorClass.getStateField(this.actor);
@@ -81,7 +83,7 @@ export class TurnState {
       dataFieldsByClass.set(actorClass, (dataFields = ownDataFieldsOf(this.actor as unknown as Fields, () => this.#newInstance())));
     }
     const readsState = readsStateByClass.get(actorClass) ?? this.#probeConstructor();
-    this.#guard = new StateGuard(readsState ? undefined : refuseChange, isAsync);
+    this.#guard = new StateGuard(access, readsState ? undefined : refuseChange, isAsync);
     if (readsState) {
       // The initial state is known only after a first instance. The fields of a second one see the loaded state.
       this.actor = interceptStateReads(() => this.#guard.view(this.#loaded.state), createActor);
@@ -118,7 +120,7 @@ export class TurnState {
       const problem = `the constructor of ${this.actorClass.name} changes its state, so a change through a reference that it has kept would be lost`;
       throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. Build the initial state in the declaration of state`));
     });
-    this.#guard = new StateGuard(undefined, isAsync);
+    this.#guard = new StateGuard(this.access, undefined, isAsync);
     this.#loaded = new LoadedState(this.actorClass, this.#classRecord, this.stored, initial);
     if (this.stored === undefined) this.#watchUnstableFields();
   }
@@ -139,7 +141,7 @@ export class TurnState {
   #view(): unknown {
     const { state } = this.#current;
     if (this.#refuseLateChange === undefined) return this.#guard.view(state);
-    return (this.#lateView ??= new StateGuard(this.#refuseLateChange).view(copyWithoutViews(state).copy));
+    return (this.#lateView ??= new StateGuard(this.access, this.#refuseLateChange).view(copyWithoutViews(state).copy));
   }
 
   /** Returns the state to store, or undefined if the turn needs no commit. Throws if the state cannot be stored. */

@@ -1,21 +1,23 @@
+import assert from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
-import { entries, replicated } from '@synod/core';
+import { entries, multiPaxos, replicated } from '@synod/core';
 import { testValue } from '@synod/core/testing';
 import { describe, expect, test } from 'vitest';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const logger = { info() {}, warn() {}, error() {}, debug() {} };
 
 // biome-ignore lint/suspicious/noExplicitAny: the commands below are those of untyped programs.
 type Untyped = any;
 
-/** Returns a value whose command and read run the function that they are given. */
-const open = (initial: object = { map: {}, list: [] }) => {
+/** Returns a value whose command and read run the function that they are given. `argument` is that of each call. */
+const open = (initial: object = { map: {}, list: [] }, argument?: unknown) => {
   let body = (_value: Untyped): unknown => undefined;
   const value = testValue(
     replicated({
       initial,
-      commands: { run: (data) => body(data), echo: (_, data: unknown) => data },
-      reads: { read: (data) => body(data) },
+      commands: { run: (data, _: unknown) => body(data), echo: (_, data: unknown) => data },
+      reads: { read: (data, _: unknown) => body(data) },
     }),
     { logger },
   );
@@ -23,18 +25,18 @@ const open = (initial: object = { map: {}, list: [] }) => {
     echo: value.echo,
     run(given: typeof body): Untyped {
       body = given;
-      return value.run();
+      return value.run(argument);
     },
     read(given: typeof body): Untyped {
       body = given;
-      return value.read();
+      return value.read(argument);
     },
   };
 };
 
-describe.each(['constructor', '__proto__', 'valueOf', '__defineGetter__', 'isPrototypeOf'])('the key %s', (key) => {
+describe.each(['constructor', '__proto__', 'valueOf', '__defineGetter__', 'isPrototypeOf'])("a caller's key %s", (key) => {
   test('is absent until it is written', () => {
-    const { run, read } = open();
+    const { run, read } = open(undefined, key);
     expect(read(({ map }) => [map[key], key in map])).toEqual([undefined, false]);
     for (const count of [1, 2]) expect(run(({ map }) => (map[key] = (map[key] ?? 0) + 1))).toBe(count);
     expect(Object.entries(read(({ map }) => map))).toEqual([[key, 2]]);
@@ -43,7 +45,7 @@ describe.each(['constructor', '__proto__', 'valueOf', '__defineGetter__', 'isPro
   });
 
   test('is ordinary in objects that the same command has stored', () => {
-    const { run, read } = open();
+    const { run, read } = open(undefined, [{ [key]: 1 }]);
     run(({ map }) => {
       (((map[key] ??= {})[key] ??= { inner: {} }).inner[key] ??= {}).item = 1;
     });
@@ -71,11 +73,63 @@ test.each<[string, (value: Untyped) => unknown]>([
   ['a write to a method of an array', ({ list }) => void ((list.map ??= {}).item = 1)],
   ['a write to the constructor of an array', ({ list }) => void (list.constructor.item = 1)],
 ])('%s fails with the remedy', (_, body) => {
-  expect(() => open().run(body)).toThrow('Keep arbitrary keys in a Map');
+  for (const argument of ['toString', undefined]) expect(() => open(undefined, argument).run(body)).toThrow('Keep arbitrary keys in a Map');
 });
 
-test('an array leads to no prototype, and its methods work', () => {
-  const { run } = open({ list: [3, 1] });
+test.each<[string, (value: Untyped) => unknown]>([
+  ['adds a property to Object', ({ map }) => void ((map.constructor ??= {}).item = 1)],
+  ['adds one to its prototype', ({ map }) => void (map.constructor.prototype.item = { admin: true })],
+  ['does so through a new record', ({ map }) => void ((map.added = {}).constructor.prototype.item = 1)],
+  ['adds one to Function.prototype', ({ map }) => void (map.valueOf.constructor.prototype.item = 1)],
+  ['adds one to a method', ({ map }) => void (map.constructor.keys.item = 1)],
+  ['replaces methods', ({ map }) => void Object.assign(map.constructor, JSON.parse('{"keys":1,"hasOwn":1,"__proto__":{"item":1}}'))],
+  ['deletes a method', ({ list }) => delete list.constructor.prototype.findLast],
+  ['fills Array.prototype', ({ list }) => list.constructor.prototype.push(1)],
+  ['throws afterwards', ({ map }) => (map.constructor.item = 1) && JSON.parse('{')],
+  ['counts the function', ({ map }) => (map.constructor = (map.constructor ?? 0) + 1)],
+])('a call whose key "constructor" is not in its argument, and that %s, fails and leaves no trace', (_, body) => {
+  const builtIns = [Object, Object.prototype, Array, Array.prototype, Function.prototype, Object.keys];
+  const describeAll = () => builtIns.map((each) => [Object.getPrototypeOf(each), { ...Object.getOwnPropertyDescriptors(each) }]);
+  const [before, { run, read }] = [describeAll(), open()];
+  for (const call of [run, read]) expect(() => call(body)).toThrow('Keep arbitrary keys in a Map');
+  assert.deepStrictEqual(describeAll(), before);
+  expect(read((value) => value)).toEqual({ map: {}, list: [] });
+});
+
+test('a change of a built-in by other code stays, and fails no call', () => {
+  const { read } = open();
+  read(({ map }) => map.constructor === Object);
+  Object.assign(Array, { version: 1 });
+  try {
+    expect(read(({ list }) => list.constructor.version)).toBe(1);
+    expect(Reflect.get(Array, 'version')).toBe(1);
+  } finally {
+    Reflect.deleteProperty(Array, 'version');
+  }
+});
+
+test('stored objects have their constructor, so strict comparisons work', () => {
+  const literal = () => ({ tags: ['a'], nested: { n: 1 }, byId: new Map([[1, { n: 1 }]]), set: new Set([1]), at: new Date(1) });
+  const { run, read } = open({ old: literal() }, 'text about a constructor');
+  const compare = (part: Untyped): unknown => {
+    assert.deepStrictEqual(part, literal());
+    assert.deepStrictEqual(literal(), part);
+    assert.notDeepStrictEqual(part, { ...literal(), tags: ['b'] });
+    expect(part).toStrictEqual(literal());
+    return [part.constructor === Object, part.tags.constructor === Array, part.valueOf() === part];
+  };
+  expect(read(({ old }) => compare(old))).toEqual([true, true, true]);
+  expect(run((value) => [compare(value.old), compare((value.added = literal()))]).flat()).not.toContain(false);
+});
+
+test('in log format 11, a command sees no constructor', async () => {
+  const part = replicated({ initial: {}, commands: { look: (value) => typeof value.constructor }, protocol: multiPaxos({ format: 11 }) });
+  const cluster = new VirtualCluster({ parts: [part] }).startAll();
+  expect(await cluster.settle(cluster.node('a').of(part).look())).toBe('undefined');
+});
+
+test('an array leads no key of a caller to a prototype, and its methods work', () => {
+  const { run } = open({ list: [3, 1] }, 'constructor');
   const key = '__proto__';
   expect(run(({ list }) => [list[key], list.constructor.prototype, list.push.constructor])).toEqual([undefined, undefined, undefined]);
   expect(run(({ list }) => [list.concat(2).sort(), list.flatMap((n: number) => [n]), new list.constructor(2).length])).toEqual([
@@ -85,9 +139,9 @@ test('an array leads to no prototype, and its methods work', () => {
   ]);
 });
 
-test('isDeepStrictEqual compares parts of the value, also those that the command has just stored, with literals', () => {
+test('isDeepStrictEqual compares old and new parts of the value with literals, although the argument hides their constructor', () => {
   const literal = () => ({ tags: ['a'], nested: { n: 1 } });
-  const { run, read } = open({ old: literal() });
+  const { run, read } = open({ old: literal() }, 'constructor');
   const compare = (part: unknown) => [isDeepStrictEqual(part, literal()), isDeepStrictEqual(literal(), part), isDeepStrictEqual(part, {})];
   expect(read(({ old }) => compare(old))).toEqual([true, true, false]);
   expect(run((value) => compare((value.added = literal())))).toEqual([true, true, false]);

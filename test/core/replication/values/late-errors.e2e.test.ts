@@ -11,10 +11,15 @@ const addLater = async (items) => items.push(await 1);
 const addInTimer = (items) => globalThis.setTimeout(() => items.push(resolve()));
 const value = testValue(replicated({
   initial: { items: [] },
-  commands: { add: ({ items }) => void [addLater(items), addInTimer(items)] },
+  commands: { add: ({ items }) => void addInTimer(items), addAsync: ({ items }) => void addLater(items) },
   reads: { count: ({ items }) => items.length },
 }));
 await value.add();
+try {
+  await value.addAsync();
+} catch (error) {
+  console.log(error.code);
+}
 await written;
 await setTimeout();
 console.log(await value.count());
@@ -27,7 +32,7 @@ test('a write from a callback that outlives its command is logged once, and only
     encoding: 'utf8',
     timeout: 60_000,
   });
-  expect({ status, stdout }).toEqual({ status: 1, stdout: '0\n' });
+  expect({ status, stdout }).toEqual({ status: 1, stdout: 'COMMAND_THREW\n0\n' });
   expect(stderr.match(/changed outside a command|Error: a bug of the application$/gm)).toEqual([
     'changed outside a command',
     'Error: a bug of the application',

@@ -4,6 +4,7 @@ import { Adopter } from '../../../../packages/core/src/replication/values/adopte
 import { TrackedValue } from '../../../../packages/core/src/replication/values/tracked-value.js';
 import { anyBuiltInCalls, everyKindOfPart } from '../../../support/random-built-in-calls.js';
 import { byTier, FIRST_SEED } from '../../../support/tier.js';
+import { DraftedState } from './drafted-state.js';
 
 type State = ReturnType<typeof everyKindOfPart>;
 
@@ -51,4 +52,16 @@ test('whatever a command does with built-in methods, the next one runs, and the 
     else expect(() => bytesOf(value)).not.toThrow();
   });
   await fc.assert(property, { seed: FIRST_SEED, numRuns: byTier(600, 20_000) });
+});
+
+test('whatever a command of a draft does with built-in methods, the next one runs, and the writes fit another replica', async () => {
+  const initial = new DraftedState(everyKindOfPart()).bytes;
+  const property = fc.property(fc.array(anyBuiltInCalls, { minLength: 1, maxLength: 3 }), (commands) => {
+    const [drafter, other] = [new DraftedState(everyKindOfPart()), new DraftedState(everyKindOfPart())];
+    const { writes, outcomes } = drafter.draft(...commands, () => 'served');
+    expect([outcomes.at(-1), drafter.bytes]).toEqual(['served', initial]);
+    for (const replica of [drafter, other]) replica.apply(writes);
+    expect(other.bytes).toBe(outcomes.includes(undefined) ? drafter.bytes : initial);
+  });
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: byTier(300, 20_000) });
 });

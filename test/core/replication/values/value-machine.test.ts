@@ -89,7 +89,7 @@ test('the warning reaches the logger of the node', async () => {
   });
   const counter = group(
     'counter',
-    multiPaxos(),
+    multiPaxos({ format: 11 }),
     state({ initial: { total: 0 }, apply: (value, by: number) => ({ total: value.total + by }), read: ({ total }) => total }),
   );
   const node = await startSingleNode(counter, logger);

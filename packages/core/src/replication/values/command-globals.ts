@@ -169,6 +169,9 @@ let nodeCrypto: object | undefined;
 
 /** Number of running calls of `withFormat12Globals`. */
 let format12Depth = 0;
+
+export const hasFormat12Globals = (): boolean => format12Depth > 0;
+
 /** The refusals of the functions of `node:crypto` that `NODE_CRYPTO` lacks, each with the object that holds it. */
 let otherCrypto: readonly (readonly [Replacement, object])[] | undefined;
 

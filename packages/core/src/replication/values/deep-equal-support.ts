@@ -4,8 +4,8 @@ import { replaceNamedImports } from './command-globals.js';
 const converters = new Set<(value: unknown) => unknown>();
 
 /**
- * Makes `isDeepStrictEqual` of `node:util` compare what `toOrdinary` returns, which must leave other data as it is. Otherwise it would
- * silently find records unequal to literals, because it checks their `constructor` or their prototype.
+ * Makes `isDeepStrictEqual` of `node:util` compare what `toOrdinary` returns, which must leave other data as it is. In a call without
+ * `BuiltInAccess`, it would otherwise silently find records unequal to literals, because it checks their `constructor`.
  */
 export const convertForDeepEqual = (toOrdinary: (value: unknown) => unknown): void => {
   const util = nodeProcess()?.getBuiltinModule?.('node:util');

@@ -1,18 +1,26 @@
+import type { BuiltInAccess } from './built-in-access.js';
 import { InheritedMembers } from './inherited-members.js';
 import { isObject, OwnedObject, rawOf } from './owned-object.js';
 
 /** Throws for a key that was meant as data, but names an inherited method. */
 export const refuseMethod = (): never => {
   throw new TypeError(
-    'a key such as "toString" or "hasOwnProperty" names an inherited method, which was used as data. Keep arbitrary keys in a Map, or in Object.create(null)',
+    'a key such as "constructor" or "toString" names an inherited method, which was used as data. Keep arbitrary keys in a Map, or in Object.create(null)',
   );
 };
 
 /** The objects that have `GUARD` as their prototype, for the running command. */
 let guarded: object[] | undefined;
 
+/** Holds the access of the running command or read. Commands have none below log format 12. */
+export const runningCall: { access: BuiltInAccess | undefined } = { access: undefined };
+
 /** The members that the records and arrays of a value inherit, from log format 11 on. */
-export const VALUE_MEMBERS = new InheritedMembers(refuseMethod, (_, value) => guarded && guard(value, guarded));
+export const VALUE_MEMBERS = new InheritedMembers(
+  refuseMethod,
+  (_, value) => guarded && guard(value, guarded),
+  () => runningCall.access,
+);
 
 /** The prototype of the plain objects that the running command has stored. They get their proxies only when it ends. */
 export const GUARD = VALUE_MEMBERS.recordPrototype;

@@ -10,7 +10,7 @@ const WARNING =
 
 /**
  * Warns once if `apply` is written as a reducer, which returns the next state without mutating the current one, so that every command would
- * be lost. This is only a warning, because a correct `apply` can behave the same way for some commands.
+ * be lost. It covers what `isNextState` cannot refuse: results that may be data, and commands that every replica runs.
  */
 export class ReducerWarning {
   readonly #initial: Uint8Array | undefined;
@@ -49,7 +49,7 @@ export class ReducerWarning {
 }
 
 /** Encodes a value, or returns undefined if only a custom codec can encode it. */
-const tryEncode = (value: unknown, copy = (part: unknown): unknown => part): Uint8Array | undefined => {
+export const tryEncode = (value: unknown, copy = (part: unknown): unknown => part): Uint8Array | undefined => {
   try {
     return codec.encode(copy(value));
   } catch {

@@ -4,8 +4,9 @@ import { CLOCK_GLOBALS, COLLECTION_METHODS, replaceGlobals, restoreGlobals, TEMP
 import { forEachObject, numberObjects } from './container-contents.js';
 import { convertForDeepEqual } from './deep-equal-support.js';
 import { detach, detachResult } from './detach.js';
+import { countContinuations } from './late-work.js';
 import type { Recording } from './managed-state.js';
-import { expose, OwnedObject } from './owned-object.js';
+import { expose, OwnedObject, rawOf } from './owned-object.js';
 import { SnapshotWriter } from './snapshot.js';
 import { activeTransaction, Transaction } from './transaction.js';
 import { WriteApplier } from './write-applier.js';
@@ -18,7 +19,10 @@ type Clone = (value: unknown, options?: unknown) => unknown;
 
 const globals = globalThis as unknown as { structuredClone: Clone };
 let nativeClone = globals.structuredClone;
-const cloneOfViews = (value: unknown, options?: unknown): unknown => nativeClone(detach(value, 'copy'), options);
+const cloneOfViews = (value: unknown, options?: unknown): unknown => {
+  activeTransaction()?.onListed(rawOf(value));
+  return nativeClone(detach(value, 'copy'), options);
+};
 
 /**
  * Wraps the global `structuredClone`, which rejects proxies, for the synchronous duration of a slot or read. Returns the previous function.
@@ -140,8 +144,10 @@ export class TrackedValue {
     draft.savepoint();
     const outerClone = wrapClone();
     for (const group of DRAFT_GLOBALS) group.replace();
+    const stopCounting = countContinuations();
     return {
       end: () => {
+        stopCounting?.();
         draft.recorder = undefined;
         globals.structuredClone = outerClone;
         for (const group of DRAFT_GLOBALS) group.restore();
