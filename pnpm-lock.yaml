@@ -778,24 +778,45 @@ importers:
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
+      decimal.js:
+        specifier: ^10.6.0
+        version: 10.6.0
+      dequal:
+        specifier: ^2.0.3
+        version: 2.0.3
       drizzle-orm:
         specifier: 0.45.4
         version: 0.45.4(@libsql/client@0.18.0)(@opentelemetry/api@1.9.1)(@types/pg@8.23.1)(better-sqlite3@13.3.0)(kysely@0.29.10)(pg@8.23.1)
       express:
         specifier: ^5.3.0
         version: 5.3.0
+      fast-deep-equal:
+        specifier: ^3.1.5
+        version: 3.1.5
       fastify:
         specifier: ^5.12.10
         version: 5.12.10
       hono:
         specifier: ^5.0.10
         version: 5.0.10
+      immer:
+        specifier: ^11.2.28
+        version: 11.2.28
       ioredis:
         specifier: ^6.2.0
         version: 6.2.0
       kysely:
         specifier: ^0.29.10
         version: 0.29.10
+      lodash:
+        specifier: ^4.18.1
+        version: 4.18.1
+      luxon:
+        specifier: ^3.7.2
+        version: 3.7.2
+      nanoid:
+        specifier: ^6.0.2
+        version: 6.0.2
       nats:
         specifier: ^2.29.3
         version: 2.29.3
@@ -817,6 +838,9 @@ importers:
       selfsigned:
         specifier: ^5.5.0
         version: 5.5.0
+      uuid:
+        specifier: ^14.0.3
+        version: 14.0.3
       ws:
         specifier: ^8.23.0
         version: 8.23.4
@@ -826,6 +850,9 @@ importers:
       zeromq:
         specifier: 6.8.0
         version: 6.8.0
+      zod:
+        specifier: ^4.7.4
+        version: 4.7.4
     devDependencies:
       knip:
         specifier: 6.63.0
@@ -2270,6 +2297,9 @@ packages:
       supports-color:
         optional: true
 
+  decimal.js@10.6.0:
+    resolution: {integrity: sha512-YpgQiITW3JXGntzdUmyUR1V812Hn8T1YVXhCu+wO3OpS4eU9l4YdD3qjyiKdV6mvV29zapkMeD390UVEf2lkUg==}
+
   defu@6.1.7:
     resolution: {integrity: sha512-7z22QmUWiQ/2d0KkdYmANbRUVABpZ9SNYyH5vx6PZ+nE5bcC0l7uFvEfHlyld/HcGBFTL536ClDt3DEcSlEJAQ==}
 
@@ -2564,6 +2594,9 @@ packages:
   ieee754@1.2.1:
     resolution: {integrity: sha512-dcyqhDvX1C46lXZcVqCpK+FtMRQVdIMN6/Df5js2zouUsqG7I6sFxitIC+7KYK29KdXOLHdu9zL4sFnoVQnqaA==}
 
+  immer@11.2.28:
+    resolution: {integrity: sha512-/yy7+yjF5cwNmKTCtdt3tqT6XF1obc6kyQPlnlzwlE5Xl8zOWn9t6faFMpR40zP7IU/dXjnRd3Pp1rKUsCrneg==}
+
   inherits@2.0.4:
     resolution: {integrity: sha512-k/vGaX4/Yla3WzyMCvTQOXYeIHvqOKtnqBduzTHpzpQZzAskKMhZ2K+EnBiSM9zGSoIFeMpXKxa4dYeZIQqewQ==}
 
@@ -2796,6 +2829,11 @@ packages:
   nanoid@3.3.20:
     resolution: {integrity: sha512-uKdg2G3GNCKQn9byYOpxbGqrT2fGO5KRt5J/8b3pok8rT6qxGWF6hxMyJiEYtAf+FVyYuD9hRaDqX5uPFYJ4ZQ==}
     engines: {node: ^10 || ^12 || ^13.7 || ^14 || >=15.0.1}
+    hasBin: true
+
+  nanoid@6.0.2:
+    resolution: {integrity: sha512-hIvVOb9Qr1p/9CNNLOe0OlWvgx/ziTsVwKN/GDSsuArN2K0wDiafP3s0SWmsm7o2BdnyS8Z9Z64NFBUbn6ziBg==}
+    engines: {node: ^22 || ^24 || >=26}
     hasBin: true
 
   nanostores@1.5.5:
@@ -3256,6 +3294,10 @@ packages:
   unpipe@1.0.0:
     resolution: {integrity: sha512-pjy2bYhSsufwWlKwPc+l3cN7+wuJlK6uz0YdJEOlQDbl6jo/YlPi4mb8agUkVC8BF7V8NuzeyPNqRksA3hztKQ==}
     engines: {node: '>= 0.8'}
+
+  uuid@14.0.3:
+    resolution: {integrity: sha512-Sc5u1VVln93y1Xnz4R+CunOZc7R9LUcTmhj7Rc7Eg3HVcf7rVn2FOoa812fe0W8p3jD7xeoGSYbfqCGGH2B6xw==}
+    hasBin: true
 
   vary@1.1.2:
     resolution: {integrity: sha512-BNGbWLfd0eUPabhkXUVm0j8uuvREyTh5ovRa/dyow/BqAbZJyC+5fU+IzQOzmAKzYqYRAISoRhdQr3eIZ/PXqg==}
@@ -4450,6 +4492,8 @@ snapshots:
     dependencies:
       ms: 2.1.3
 
+  decimal.js@10.6.0: {}
+
   defu@6.1.7: {}
 
   denque@2.1.0: {}
@@ -4700,6 +4744,8 @@ snapshots:
 
   ieee754@1.2.1: {}
 
+  immer@11.2.28: {}
+
   inherits@2.0.4: {}
 
   inversify@8.3.1(reflect-metadata@0.2.2):
@@ -4935,6 +4981,8 @@ snapshots:
       msgpackr-extract: 3.0.7
 
   nanoid@3.3.20: {}
+
+  nanoid@6.0.2: {}
 
   nanostores@1.5.5: {}
 
@@ -5430,6 +5478,8 @@ snapshots:
   undici-types@8.9.0: {}
 
   unpipe@1.0.0: {}
+
+  uuid@14.0.3: {}
 
   vary@1.1.2: {}
 
