@@ -1,7 +1,7 @@
 import { RAW, rawOf, type Tracker } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
-import { runningCall, VALUE_MEMBERS } from './record-guard.js';
+import { runningAccess, runningCall, VALUE_MEMBERS } from './record-guard.js';
 import { activeTransaction } from './transaction.js';
 
 /** Node's custom inspection hook. `console.log` inspects a proxy's target, and calls this method on it with the proxy as `this`. */
@@ -80,12 +80,12 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
 
   #hideInherited(key: string | symbol, value: unknown): unknown {
     const isShown = typeof key === 'symbol' || activeTransaction()?.hidesInherited !== true || this.hasOwn(key);
-    return isShown ? value : VALUE_MEMBERS.get(this.raw, key, value, runningCall.access);
+    return isShown ? value : VALUE_MEMBERS.get(this.raw, key, value, runningAccess());
   }
 
   set(target: object, key: string | symbol, value: unknown, receiver: object): boolean {
     if (typeof key === 'symbol') throw new NotPlainError(' would have a symbol as a key');
-    VALUE_MEMBERS.checkAssignment(key, value, runningCall.access);
+    if (runningCall.access !== undefined) VALUE_MEMBERS.checkAssignment(key, value, runningCall.access);
     if (target !== this.#placeholder) {
       if (!Reflect.set(target, key, value)) return false;
     } else if (receiver !== this.#proxy)
@@ -110,7 +110,7 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
   }
 
   ownKeys(target: object): (string | symbol)[] {
-    activeTransaction()?.onListed(this.raw);
+    activeTransaction()?.onListed(this.#proxy);
     return target === this.#placeholder ? this.keys() : Reflect.ownKeys(target);
   }
 

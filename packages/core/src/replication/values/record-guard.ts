@@ -1,4 +1,4 @@
-import type { BuiltInAccess } from './built-in-access.js';
+import { BuiltInAccess } from './built-in-access.js';
 import { InheritedMembers } from './inherited-members.js';
 import { isObject, OwnedObject, rawOf } from './owned-object.js';
 
@@ -12,15 +12,32 @@ export const refuseMethod = (): never => {
 /** The objects that have `GUARD` as their prototype, for the running command. */
 let guarded: object[] | undefined;
 
-/** Holds the access of the running command or read. Commands have none below log format 12. */
-export const runningCall: { access: BuiltInAccess | undefined } = { access: undefined };
+/** The argument of a command without `BuiltInAccess`, as below log format 12. */
+export const NO_ACCESS = Symbol('no access');
+
+/** The running command or read. Few need their access, so it is created on demand. */
+export const runningCall: { argument: unknown; access: BuiltInAccess | undefined } = { argument: NO_ACCESS, access: undefined };
+
+export const runningAccess = (): BuiltInAccess | undefined =>
+  runningCall.argument === NO_ACCESS ? undefined : (runningCall.access ??= new BuiltInAccess(runningCall.argument));
+
+/** Calls the code of a command or read with the access that `argument` allows. Throws if it has written to a built-in. */
+export const runWithAccess = <State, Result>(argument: unknown, run: (state: State) => Result, state: State): Result => {
+  const { argument: outerArgument, access: outerAccess } = runningCall;
+  runningCall.argument = argument;
+  runningCall.access = undefined;
+  try {
+    return run(state);
+  } finally {
+    const access = runningCall.access as BuiltInAccess | undefined;
+    runningCall.argument = outerArgument;
+    runningCall.access = outerAccess;
+    if (access?.end()) refuseMethod();
+  }
+};
 
 /** The members that the records and arrays of a value inherit, from log format 11 on. */
-export const VALUE_MEMBERS = new InheritedMembers(
-  refuseMethod,
-  (_, value) => guarded && guard(value, guarded),
-  () => runningCall.access,
-);
+export const VALUE_MEMBERS = new InheritedMembers(refuseMethod, (_, value) => guarded && guard(value, guarded), runningAccess);
 
 /** The prototype of the plain objects that the running command has stored. They get their proxies only when it ends. */
 export const GUARD = VALUE_MEMBERS.recordPrototype;

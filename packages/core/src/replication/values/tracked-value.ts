@@ -6,7 +6,7 @@ import { convertForDeepEqual } from './deep-equal-support.js';
 import { detach, detachResult } from './detach.js';
 import { countContinuations } from './late-work.js';
 import type { Recording } from './managed-state.js';
-import { expose, OwnedObject, rawOf } from './owned-object.js';
+import { expose, OwnedObject } from './owned-object.js';
 import { SnapshotWriter } from './snapshot.js';
 import { activeTransaction, Transaction } from './transaction.js';
 import { WriteApplier } from './write-applier.js';
@@ -20,7 +20,7 @@ type Clone = (value: unknown, options?: unknown) => unknown;
 const globals = globalThis as unknown as { structuredClone: Clone };
 let nativeClone = globals.structuredClone;
 const cloneOfViews = (value: unknown, options?: unknown): unknown => {
-  activeTransaction()?.onListed(rawOf(value));
+  activeTransaction()?.onListed(value);
   return nativeClone(detach(value, 'copy'), options);
 };
 
