@@ -242,6 +242,7 @@ test('stop during a reconnect closes the new connection', async () => {
     deliver: () => {},
     reportStatus: () => {},
     onBroadcastsDenied: () => {},
+    isAnswering: () => false,
     isolatedFrom: () => [],
     fail: () => {},
   };
