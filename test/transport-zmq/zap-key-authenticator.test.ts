@@ -1,9 +1,14 @@
+import { createPrivateKey } from 'node:crypto';
 import { silentLogger } from '@synod/core';
+import { ClusterSecret } from '@synod/core/internal/text';
 import { expect, test } from 'vitest';
 import type { RefusalLog } from '../../packages/transport-zmq/src/refusal-log.js';
+import { keysOfSecret } from '../../packages/transport-zmq/src/secret-keys.js';
 import { toZ85 } from '../../packages/transport-zmq/src/z85.js';
 import { ZapKeyAuthenticator } from '../../packages/transport-zmq/src/zap-key-authenticator.js';
 
+/** The start of a private X25519 key in PKCS #8. */
+const X25519_PREFIX = Buffer.from('302e020100300506032b656e04220420', 'hex');
 const keyOf = (byte: number): Buffer => Buffer.alloc(32, byte);
 const KEYS = { own: keyOf(1), oldNode: keyOf(2), newNode: keyOf(3), client: keyOf(4), otherClient: keyOf(5), unlisted: keyOf(6) };
 
@@ -30,6 +35,22 @@ test('the node endpoint accepts only node keys, and the client endpoint only cli
     expect(accepted(zap, 'bind')).toEqual(['own', 'oldNode', 'newNode']);
     expect(accepted(zap, 'door')).toEqual(['client', 'otherClient']);
   }
+});
+
+test('the keys of a revoked secret are refused at both endpoints, so the sockets behind a proxy refuse them too', () => {
+  const values = ['new', 'old'].map((name) => name.repeat(11));
+  const secret = new ClusterSecret(values[0]!, values[1]);
+  const keys = keysOfSecret(secret, { isClient: false, admitsPlaintext: false });
+  const zap = new ZapKeyAuthenticator(keys, { record: () => {} } as unknown as RefusalLog, silentLogger);
+  const statusesAt = (domain: string, purpose: 'zmq-member' | 'zmq-client') =>
+    secret.keys(purpose).map((key) => {
+      const privateKey = createPrivateKey({ key: Buffer.concat([X25519_PREFIX, key]), format: 'der', type: 'pkcs8' });
+      return statusOf(zap, requestOf(domain, Buffer.from(privateKey.export({ format: 'jwk' }).x!, 'base64url')));
+    });
+  const statuses = () => [...statusesAt('bind', 'zmq-member'), ...statusesAt('door', 'zmq-client')];
+  expect(statuses()).toEqual(['200', '200', '200', '200']);
+  secret.setRevoked(secret.fingerprints.slice(1));
+  expect(statuses()).toEqual(['200', '400', '200', '400']);
 });
 
 test('an empty list of clients accepts no client', () => {

@@ -88,8 +88,12 @@ export class ZapKeyAuthenticator {
   }
 
   #refusalReason(at: ZapDomain, key: string): string | undefined {
-    if (this.keys.fromSecret?.members.some(({ publicKey }) => publicKey === key))
-      return at === 'bind' ? undefined : 'the key of a node; nodes must connect to bind';
+    const { members = [], secret } = this.keys.fromSecret ?? {};
+    const memberIndex = members.findIndex(({ publicKey }) => publicKey === key);
+    // The sockets behind a proxy listen on loopback, where a caller can bypass the proxy's check.
+    const index = memberIndex >= 0 ? memberIndex : [...this.keys.clients].indexOf(key);
+    if (index >= 0 && secret?.accepts(index) === false) return 'the key of a secret that a majority of the members has dropped';
+    if (memberIndex >= 0) return at === 'bind' ? undefined : 'the key of a node; nodes must connect to bind';
     const node = this.#nodes.get(key);
     if (at === 'bind') {
       if (node !== undefined) return undefined;
