@@ -118,9 +118,10 @@ test.each([
   expect(checkpointOf(found, 'g/learner')?.map(({ length }) => length)).toEqual([200 * KB, 200 * KB]);
 });
 
-test('a disk without room for the re-encryption opens with the old data, and the next start with room completes it', () => {
+test.each(['a disk', 'a quota'])('%s without room for the re-encryption keeps the old data, and the next start completes it', (limit) => {
   let free = 1000 * KB;
-  const disk = Object.assign(new MemoryDisk(), { space: () => of({ free, total: 2000 * KB }) });
+  const disk = Object.assign(new MemoryDisk(), { space: () => of({ free: limit === 'a disk' ? free : 1000 * KB, total: 2000 * KB }) });
+  disk.fails = (asked) => limit === 'a quota' && free < 1000 * KB && /^write .*\.tmp$/.test(asked) && 'EDQUOT';
   const [rotated, warn] = [{ current: 'new', keys: { new: randomBytes(32) } }, vi.fn()];
   const run = (ring: Keys, use?: (storage: Storage) => void) => {
     const storage = new EncryptedStorage(storageOn(disk).storage, ring, { ...silentLogger, warn });

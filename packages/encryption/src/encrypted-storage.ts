@@ -1,5 +1,5 @@
-import { type Logger, silentLogger } from '@synod/core';
-import { type BackupCipher, CIPHER, DATA_DIRECTORY, HAS_ROOM, IS_NEW } from '@synod/core/internal';
+import { type Logger, StoppedError, silentLogger } from '@synod/core';
+import { type BackupCipher, CIPHER, DATA_DIRECTORY, HAS_ROOM, IS_NEW, IS_OPTIONAL } from '@synod/core/internal';
 import type { LogRecord, Recovered, RecoveredRole, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import {
   catchError,
@@ -103,7 +103,13 @@ export class EncryptedStorage implements Storage {
       const plain = plainRoles.get(role) as RecoveredRole;
       if (endsUnsynced(stored)) this.keepUnsynced({ role, bytes: [...plain.records].at(-1) as Uint8Array });
       const encrypted = convertRole(this.#owner, role, plain, (bytes, location) => cipher.encrypt(bytes, location, Origin.Upgraded));
-      return this.storage.checkpoint(role, position, mergeRecords(encrypted, separatorFor(current)));
+      const state = Object.assign(mergeRecords(encrypted, separatorFor(current)), { [IS_OPTIONAL]: true });
+      // The free space does not show a quota.
+      return from(this.storage.checkpoint(role, position, state)).pipe(
+        catchError((error) =>
+          error instanceof StoppedError && error.code === 'NO_SPACE' ? of(skipped.push(role)) : throwError(() => error),
+        ),
+      );
     };
     const warnOfSkipped = (): void => {
       if (skipped.length > 0)

@@ -103,7 +103,7 @@ export type { SplitStatus } from '../status/replica-health.js';
 export { reportedGauges, SAVING_GAUGES } from '../status/reported-gauges.js';
 export { CIPHER } from '../storage/cipher-key.js';
 export { DATA_DIRECTORY } from '../storage/data-directory.js';
-export { HAS_ROOM } from '../storage/has-room-key.js';
+export { HAS_ROOM, IS_OPTIONAL } from '../storage/has-room-key.js';
 export { IS_NEW } from '../storage/is-new-key.js';
 export { retryIfBlocked, retryIfBlockedSync } from '../storage/retry-if-blocked.js';
 export { blockBytes } from '../storage/statfs-block-size.js';

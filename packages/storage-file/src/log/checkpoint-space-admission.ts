@@ -1,3 +1,5 @@
+import { StoppedError } from '@synod/core';
+import { IS_OPTIONAL } from '@synod/core/internal';
 import { merge, type ObservableInput, type SchedulerLike, Subject, take, timer } from 'rxjs';
 import type { Lifecycle } from './lifecycle.js';
 import { type Steps, wait } from './observable-coroutines.js';
@@ -101,6 +103,7 @@ export class CheckpointSpaceAdmission {
         if (isSingleUseIterable(state) || !isDiskFull(error)) throw error;
         this.#sizes.set(role, Math.max(lastSize ?? 0, SIZE_ESTIMATE_FACTOR * checkpoint.written));
         yield* giveUp();
+        if (IS_OPTIONAL in state) throw new StoppedError('NO_SPACE', `the checkpoint of ${role} does not fit`);
       } finally {
         this.#started.delete(checkpoint);
         this.#ended$.next();
