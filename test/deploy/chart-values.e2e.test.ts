@@ -93,7 +93,7 @@ test('the update check is skipped in a rollback and by the override, and no job 
   expect(actionsOf(ofKind)).toEqual({
     none: 'init synod 5',
     'pre-upgrade': 'prepare synod 5',
-    'pre-rollback': 'prepare synod 5 --force',
+    'pre-rollback': 'prepare synod 5 --force --existing',
   });
   // "helm template" renders revision 1.
   const forced = renderChart('synod', 'forceUpdate=1');

@@ -1,6 +1,7 @@
-import { group, memoryStorage, memoryTransport, multiPaxos } from '@synod/core';
+import { colocated, createNode, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos } from '@synod/core';
 import { operator } from '@synod/operator';
-import { expect, test } from 'vitest';
+import { lastValueFrom } from 'rxjs';
+import { expect, onTestFinished, test } from 'vitest';
 import { run } from '../../../packages/operator/src/command/run-cli.js';
 import { freePorts } from '../../../packages/redis-store/src/cluster/reserve-ports.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';
@@ -59,6 +60,25 @@ test('an update needs a spare voter, unless it is forced, and needs no token', a
   expect(await prepare(3)).toMatchObject(throughZero);
   await nodes.stopAll();
   expect([await prepare(3), await prepare(3, '--force')]).toMatchObject([throughZero, { exit: 0 }]);
+});
+
+test('a rollback to the installation is refused while the pods wait for a cluster', async () => {
+  const { prepare } = await startCluster(podNames(1));
+  expect(await prepare(1, '--force', '--existing')).toMatchObject({ exit: 0 });
+  const listening = Promise.withResolvers<string>();
+  const emptied = createNode(
+    { self: 'shop-0', cluster: colocated(podNames(1)), init: false },
+    memoryTransport(new MemoryNetwork()),
+    memoryStorage(),
+    group('counters', multiPaxos(), counter),
+    operator({ listen: '127.0.0.1:0', token: 'a-long-token', listening: listening.resolve }),
+  );
+  onTestFinished(() => lastValueFrom(emptied.stop$(), { defaultValue: undefined }));
+  emptied.start$().subscribe({ error: () => {} });
+  const rollBack = async () => called('kubernetes', 'prepare', 'shop', '1', '--at', await listening.promise, '--force', '--existing');
+  await expect
+    .poll(rollBack, { timeout: 10_000 })
+    .toMatchObject({ exit: 1, errors: expect.stringContaining('would found an empty cluster') });
 });
 
 test('an update may start if the pod that it replaces first is the one that is down', async () => {

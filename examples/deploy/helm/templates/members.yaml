@@ -1,9 +1,10 @@
 {{- /* The jobs that keep the members in step with the pods. They ask the nodes, because Argo CD does not support Helm's "lookup". */}}
+{{- define "synod.founds" }}{{ if and .Release.IsInstall .Values.init (not (.Values.restore).cluster) }}true{{ end }}{{ end }}
+
 {{- define "synod.reconcile" -}}
-{{- $founds := and .Release.IsInstall .Values.init (not (.Values.restore).cluster) -}}
 activeDeadlineSeconds: {{ mul 2 .Values.startupSeconds }}
 template:
-  {{- include "synod.membersPod" (list . (ternary "init" "reconcile" (not (not $founds)))) | nindent 2 }}
+  {{- include "synod.membersPod" (list . (ternary "init" "reconcile" (eq (include "synod.founds" .) "true"))) | nindent 2 }}
 {{- end }}
 
 {{- $hasPods := ne (include "synod.replicas" .) "0" }}
@@ -32,6 +33,8 @@ spec:
     {{- $arguments := list $ "prepare" }}
     {{- /* The override names one revision, because "--reuse-values" carries it into later updates. */}}
     {{- if or (eq (int $.Values.forceUpdate) $.Release.Revision) (eq $event "rollback") }}{{ $arguments = append $arguments "--force" }}{{ end }}
+    {{- /* A rollback to the installation repeats the job that founds the cluster. */}}
+    {{- if and (eq $event "rollback") (include "synod.founds" $) }}{{ $arguments = append $arguments "--existing" }}{{ end }}
     {{- include "synod.membersPod" $arguments | nindent 4 }}
 {{- end }}
 {{- if $hasPods }}

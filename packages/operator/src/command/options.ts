@@ -22,6 +22,7 @@ export const OPTIONS = {
     type: 'boolean',
     help: 'members: even if the nodes that stay are not a quorum of the new members; skip: even if a node does not answer; kubernetes: even without a spare voter',
   },
+  existing: { type: 'boolean', help: 'only if the cluster exists, because the release would otherwise found an empty one' },
   keep: { type: 'string', value: 'N', help: 'keep only the newest N backups in the folder' },
   last: { type: 'string', value: 'N', help: 'show the newest N records; default: 20, but all entries of a history' },
   database: { type: 'string', value: 'NAME', help: 'the SQLite database, if there are several' },

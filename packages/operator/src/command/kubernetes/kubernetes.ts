@@ -23,7 +23,7 @@ and SYNOD_RESTORE, they must not.
   synod kubernetes prepare shop 3 --at shop:7300      before an update: fails unless the cluster can spare a voter, and removes the
                                                       members from shop-3 on. --force skips the check, and adds removed pods that stay
   synod kubernetes reconcile shop 5 --at shop:7300    during an update: waits for the pods, and adds those that are not members`,
-  options: ['at', 'token', 'force', 'help'],
+  options: ['at', 'token', 'force', 'existing', 'help'],
   words: 3,
   run: async (invocation) => {
     const [word = '', name = '', replicas = ''] = invocation.words;

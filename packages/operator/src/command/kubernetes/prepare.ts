@@ -1,4 +1,5 @@
 import { formatList } from '../../text/format.js';
+import type { AdminAddress } from '../../view/admin-address.js';
 import { CliError, failure } from '../../view/cli-error.js';
 import type { Invocation } from '../command-interface.js';
 import { changePods } from './change-pods.js';
@@ -20,10 +21,22 @@ export const refuseRestoreInPlace = async ({ places }: Invocation, set: Stateful
     );
 };
 
+/** Throws `CliError` if no pod runs, or all that respond wait for a cluster. A rollback to the installation repeats the job that founds one. */
+const refuseRefounding = async (addresses: readonly AdminAddress[]): Promise<void> => {
+  // Pods that refuse the credentials of an earlier revision prove nothing.
+  const pods = await respondingPods(addresses).catch(() => []);
+  if (addresses.length === 0 || (pods.length > 0 && pods.every(({ status }) => status.foundingWait !== undefined)))
+    throw failure(
+      'no running pod has data, and this revision would found an empty cluster if the volumes are lost. Run "helm upgrade" with its values instead, or restore a backup',
+      'NOT_FOUNDED',
+    );
+};
+
 /** Makes a cluster ready for a change of its StatefulSet. Throws `CliError` if that change must not start. */
 export const prepare = async (invocation: Invocation, set: StatefulSet): Promise<void> => {
   const { places, values, print } = invocation;
   const addresses = await podAddresses(places);
+  if (values.existing) await refuseRefounding(addresses);
   if (addresses.length === 0) return print('no pod is running, so there is nothing to prepare');
   const pods = await fetchPods(addresses, set).catch((error: unknown) => {
     if (values.force && error instanceof CliError && ['SEVERAL_CLUSTERS', 'NOT_ALLOWED'].includes(error.code)) return [];
