@@ -20,3 +20,19 @@ test.each([
   cluster.startAll(down);
   expect(reasonAfter(10_000)).toBeUndefined();
 });
+
+test('a witness does not take a member that has lost its data for evidence of a leader', () => {
+  const cluster = new VirtualCluster({ topology: topology({ a: ['*'], w: ['acceptor'] }), parts: [counters] }).startAll();
+  cluster.start('b', { join: ['a'] });
+  cluster.outcome(cluster.node('a').members.change$({ add: ['b'], force: true }, { deadline: 60_000 }));
+  cluster
+    .run(1000)
+    .wipe('b')
+    .start('b', { join: ['a'] });
+  const reasonAfter = (ms: number) => whyNotReady(cluster.run(ms).node('w').status());
+  expect(reasonAfter(10_000)).toBeUndefined();
+  cluster.crash('a');
+  expect(reasonAfter(6000)).toMatch(/no leader with a quorum is known/);
+  cluster.start('a');
+  expect(reasonAfter(10_000)).toBeUndefined();
+});

@@ -44,6 +44,8 @@ export interface MissingGroupsResponse {
 export interface GroupsUnavailable {
   readonly kind: 'groupsUnavailable';
   readonly groups: readonly string[];
+  /** The groups whose leader this node cannot monitor. It names them too, so that no witness takes its silence for evidence of a leader. */
+  readonly unmonitored: readonly string[];
   readonly nodes: readonly string[];
   readonly stranded: StrandedGroups;
 }

@@ -8,7 +8,7 @@ import type { Verdict } from '../../status/verdict.js';
 import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../../wiring/resolved-group.js';
 import { clientObstacle } from './client-obstacle.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';
-import { verdictOf } from './group-verdict.js';
+import { hasRole, verdictOf } from './group-verdict.js';
 import { unavailableReason } from './unavailable-reason.js';
 
 /** The node derives its own obstacle from that of the protocol. */
@@ -75,12 +75,14 @@ const isNew = (
   return isConnected && Object.values(others).some(({ unformed }) => unformed === true);
 };
 
+export interface PolledStatus extends BriefStatus {
+  readonly verdict: Verdict;
+  /** True if the other members count on this node to monitor the group's leader, which it cannot do. */
+  readonly isUnmonitored: boolean;
+}
+
 /** Returns the few fields of a group's status that the node polls continuously, including the verdict. */
-export const briefStatusOf = (
-  resolved: ResolvedGroup,
-  inputs: GroupStatusInputs,
-  gauges = gaugesOf(resolved, inputs),
-): BriefStatus & { readonly verdict: Verdict } => {
+export const briefStatusOf = (resolved: ResolvedGroup, inputs: GroupStatusInputs, gauges = gaugesOf(resolved, inputs)): PolledStatus => {
   const { group, protocol } = resolved;
   const { identity, traffic } = inputs;
   const reported: BriefStatus = protocol.brief?.(gauges) ?? protocol.status(gauges);
@@ -111,7 +113,10 @@ export const briefStatusOf = (
     ...(inputs.legacyLogWait && ({ obstacleDiagnosis: { code: 'UNAVAILABLE' } } satisfies ProtocolStatus)),
     ...(stall !== undefined && ({ obstacleDiagnosis: { code: 'THREAD_BLOCKED' } } satisfies ProtocolStatus)),
   };
-  return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };
+  const { self } = identity;
+  const isMember = (brief.members ?? resolved.topology.nodes).includes(self);
+  const isUnmonitored = brief.mayLead === false && isMember && hasRole(resolved, self, 'leader', inputs);
+  return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs), isUnmonitored };
 };
 
 export const gaugesOf = (

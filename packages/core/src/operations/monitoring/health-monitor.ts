@@ -1,9 +1,8 @@
 import { defer, repeat, type SchedulerLike, type Subscription, timer } from 'rxjs';
-import type { BriefStatus } from '../../status/group-status.js';
-import type { Verdict } from '../../status/verdict.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import type { EventReporter } from './event-reporter.js';
+import type { PolledStatus } from './group-status.js';
 import type { MetricsRegistry } from './metrics-registry.js';
 import { StallDetector } from './stall-detector.js';
 
@@ -25,6 +24,8 @@ export class HealthMonitor {
   #nextGroupIndex = 0;
   /** Names of the unavailable groups, in which nothing can be decided. */
   readonly #unavailable = new Set<string>();
+  /** Names of the groups in which this node has the role `leader`, but cannot monitor the leader, because it has lost its data. */
+  readonly #unmonitored = new Set<string>();
   readonly stalls = { unexecuted: new StallDetector(), unchosen: new StallDetector() };
 
   constructor(
@@ -33,9 +34,9 @@ export class HealthMonitor {
     private readonly metricsRegistry: MetricsRegistry,
     private readonly diskMonitor: DiskMonitor,
     private readonly monitors: readonly { check(now: number): void }[],
-    private readonly statusOf: (group: ResolvedGroup) => BriefStatus & { readonly verdict: Verdict },
-    /** Called periodically while any group is unavailable, and once more when all are available again. */
-    private readonly onUnavailable: (groups: readonly string[]) => void,
+    private readonly statusOf: (group: ResolvedGroup) => PolledStatus,
+    /** Called periodically while any group is unavailable or unmonitored, and once more when that has ended. */
+    private readonly onUnavailable: (groups: readonly string[], unmonitored: readonly string[]) => void,
   ) {}
 
   /** The last measured event-loop lag, in ms. */
@@ -67,7 +68,7 @@ export class HealthMonitor {
   }
 
   #checkGroups(groups: readonly ResolvedGroup[], now: number): void {
-    const before = this.#unavailable.size;
+    const before = this.#unavailable.size + this.#unmonitored.size;
     for (let left = Math.min(MAX_GROUPS_PER_CHECK, groups.length); left > 0; left--) {
       this.#nextGroupIndex = (this.#nextGroupIndex + 1) % groups.length;
       const each = groups[this.#nextGroupIndex] as ResolvedGroup;
@@ -78,8 +79,12 @@ export class HealthMonitor {
       this.metricsRegistry.updateMembershipGauges(each.group.name, status);
       if (status.obstacle === undefined) this.#unavailable.delete(each.group.name);
       else this.#unavailable.add(each.group.name);
+      if (status.isUnmonitored) this.#unmonitored.add(each.group.name);
+      else this.#unmonitored.delete(each.group.name);
     }
-    if (before + this.#unavailable.size > 0) this.onUnavailable([...this.#unavailable].slice(0, MAX_GROUPS_PER_CHECK));
+    const firstOf = (names: ReadonlySet<string>): readonly string[] => [...names].slice(0, MAX_GROUPS_PER_CHECK);
+    if (before + this.#unavailable.size + this.#unmonitored.size > 0)
+      this.onUnavailable(firstOf(this.#unavailable), firstOf(this.#unmonitored));
     this.eventReporter.flushLog();
   }
 }
