@@ -200,8 +200,9 @@ test('a member stays ready if the cluster refuses to add it to a new group', () 
     .startAll()
     .startAll(['d'], { join: ['a'] })
     .untilReady('d');
+  const fixed = group('flags', register({ membersOf: 'counters' }), initialMembers(['a', 'b', 'c']));
   for (const id of 'dcba') {
-    cluster.restart(id, { parts: [counters, second, flags, autoJoin()], ...(id === 'd' && { join: ['a'] }) });
+    cluster.restart(id, { parts: [counters, second, fixed, autoJoin()], ...(id === 'd' && { join: ['a'] }) });
     expect([cluster.run(6000).isReady(id), cluster.isReady('d')]).toEqual([true, true]);
   }
 });

@@ -271,7 +271,7 @@ describe('a register', () => {
   test('that was added after the first membership change refuses a change that it cannot follow', () => {
     const cluster = Deployment.of(orders).deploy(['d'], orders);
     expect(cluster.change('a', { add: ['d'] })).toBe('done');
-    cluster.deploy(['a', 'b', 'c', 'd'], orders, flags);
+    cluster.deploy(['a', 'b', 'c', 'd'], orders, group('flags', register(), initialMembers(['a', 'b', 'c'])));
     expect(cluster.log.join('\n')).toContain('group flags cannot follow group orders');
     expect(cluster.change('a', { remove: ['b'] })).toMatchObject({ code: 'FIXED_MEMBERS', group: 'flags' });
     expect(cluster.change('a', { remove: ['d'] })).toBe('done');

@@ -3,6 +3,7 @@ import {
   backupCopy,
   colocated,
   group,
+  initialMembers,
   type MemberChanges,
   memoryStorage,
   multiPaxos,
@@ -13,7 +14,7 @@ import {
 import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { from, lastValueFrom, toArray } from 'rxjs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { findingsOf } from '../../../../packages/operator/src/diagnosis/diagnosis.js';
 import { viewOf } from '../../../../packages/operator/src/view/cluster-view.js';
 import type { StatusResult } from '../../../../packages/operator/src/view/status-result.js';
@@ -133,9 +134,31 @@ test('a group that has formed on the founder is never started again, and synod w
   expect([cluster.run(3000).findings, cluster.membersOf('b')]).toEqual([[], 'abc']);
 });
 
-test('synod why reports a register that was added to a grown cluster', () => {
-  const { findings } = grown().deploy('abc', group('keys', register())).run(15_000);
-  expect(findings).toMatchObject([{ code: 'MISSING_VOTERS', nodes: ['b', 'c'], advice: expect.stringContaining('initialMembers') }]);
+test('a register is refused on the founder of a grown cluster, and serves on the members that the error lists', () => {
+  const cluster = grown();
+  expect(() => cluster.deploy('ba', group('keys', register()))).toThrow(
+    expect.objectContaining({ code: 'MISSING_VOTERS', message: expect.stringContaining("initialMembers(['a', 'b', 'c'])") }),
+  );
+  const keys = group('keys', register(), initialMembers(['a', 'b', 'c']));
+  expect(cluster.deploy('abc', keys).run(15_000).findings).toEqual([]);
+});
+
+test('the only group of a grown cluster is not replaced by one that starts on the founder', () => {
+  vi.stubEnv('SYNOD_RETIRED_GROUPS', counters.name);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(() => grown().restart('a', { parts: [orders] })).toThrow(expect.objectContaining({ code: 'MISSING_VOTERS' }));
+});
+
+test('a new group waits while the members would ask different logs to start it', () => {
+  const early = group('audit', multiPaxos(), counter);
+  const cluster = grown([counters, early]).deploy('ab', orders);
+  vi.stubEnv('SYNOD_RETIRED_GROUPS', 'audit');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const retire = (id: string) => cluster.restart(id, { ...(id !== 'a' && { join: cluster.running }), parts: [counters, orders] });
+  retire('c');
+  expect(cluster.add('a')).toMatchObject({ code: 'UNAVAILABLE' });
+  for (const id of 'ab') retire(id);
+  expect([cluster.add('a'), cluster.membersOf('a')]).toEqual([1, 'abc']);
 });
 
 test('a grown cluster is not restored on its founder alone, unless that is confirmed', async () => {

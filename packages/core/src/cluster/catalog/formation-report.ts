@@ -42,8 +42,9 @@ export const formationReportOf = (
       if (!cluster.nodes.includes(node) && !roles.includes(ALL_ROLES) && protocol.roles.some(({ name }) => !roles.includes(name)))
         restricted.add(node);
   }
-  const pending = pendingStartOf(groups, changed)?.groups.filter((group) => unformedGroups.some(({ name }) => name === group)) ?? [];
-  const start = { generation: source.generation, pending, prevented: pending.filter((group) => addedGroups?.has(group)) };
+  const { log = '', groups: unstarted = [] } = pendingStartOf(groups, changed) ?? {};
+  const pending = unstarted.filter((group) => unformedGroups.some(({ name }) => name === group));
+  const start = { generation: source.generation, log, pending, prevented: pending.filter((group) => addedGroups?.has(group)) };
   return { unformedGroups, retiredGroups: source.retiredGroups, formerMembers: [...former], restrictedMembers: [...restricted], start };
 };
 

@@ -40,5 +40,6 @@ export const waitOf = ({ kind, report }: Evidence, missing: readonly string[], n
 
 export const JOINER_WAIT: FoundingWait = {
   reason: 'it is not an initial node, and no running member has answered',
-  advice: 'Start the other nodes. If the cluster is new, run "synod init" on an initial node',
+  advice:
+    'Start the other nodes. If the cluster is new, run "synod init" on an initial node. If all disks are lost, restore a backup (docs/backup.md)',
 };

@@ -65,7 +65,9 @@ export interface FormationReport {
 export interface StartReport {
   /** The id of the node's data directory. */
   readonly generation: string;
-  /** The unformed groups that a log could start. */
+  /** The log that this node would ask to start groups, or an empty string. */
+  readonly log: string;
+  /** The unformed groups that this log could start. */
   readonly pending: readonly string[];
   /** Those of them that cannot form on the initial nodes, because this initial voter has never agreed to that. */
   readonly prevented: readonly string[];
@@ -153,7 +155,7 @@ const formation = trailing(
     retiredGroups: names,
     formerMembers: names,
     restrictedMembers: names,
-    start: trailing(structure<StartReport>({ generation: ascii, pending: names, prevented: names })),
+    start: trailing(structure<StartReport>({ generation: ascii, log: ascii, pending: names, prevented: names })),
   }),
 );
 

@@ -3,6 +3,7 @@ import { pendingStartOf } from '../../cluster/directory/started-groups.js';
 import { restoreManifestIn } from '../../cluster/identity/restore-mark.js';
 import { dataAtFirstStart, storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
 import type { GroupMembers } from '../../cluster/messages/directory.js';
+import { hasRole } from '../../consensus/membership/configuration-helpers.js';
 import { ignoredPartWarnings } from '../../deployment/check-group-parts.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
@@ -36,6 +37,11 @@ export const checkStoredGroups = (
   refuseRenamedGroups(self, added, retired, retiredGroupsIn(container));
   const followers = groups.filter(({ protocol }) => protocol.follows !== undefined);
   const pending = pendingStartOf(groups, changed)?.groups ?? [];
+  // A node without earlier data cannot know whether a group is new.
+  const lost = initialTopology.identity.lostGroups;
+  if (dataAtFirstStart(recovered) === undefined)
+    for (const each of added.filter(({ group: { name } }) => !pending.includes(name) && !lost?.has(name)))
+      refuseMissingVoters(self, each, { groups, storedGroups, changed });
   const warnings = [
     ...added.flatMap((each) => (pending.includes(each.group.name) ? [] : removedAcceptorWarnings(each, changed))),
     ...followers.flatMap((follower) => checkFollower(follower, { groups, storedGroups, changed })),
@@ -98,6 +104,26 @@ const refuseRenamedGroups = (
   throw new ConfigurationError(
     'RENAMED_GROUP',
     `this node has data of ${formatGroups(orphaned)}, which its program does not have, and none of ${formatGroups(empty.map(({ group }) => group.name))}, which would start empty. If a group was renamed, restore its old name: the data is still there. If you no longer need that data, set SYNOD_RETIRED_GROUPS=${[...retired, ...orphaned].join()}`,
+  );
+};
+
+/**
+ * Throws `ConfigurationError` (`MISSING_VOTERS`) if this node would found a new group on the initial nodes of a cluster that has gained voters.
+ * No log can start such a group, because it has no log itself, or because the program has no other one.
+ */
+const refuseMissingVoters = (self: string, { group: { name }, topology, isPlaced }: ResolvedGroup, records: GroupRecords): void => {
+  const { groups, storedGroups, changed } = records;
+  const initial = topology.playing('acceptor');
+  if (isPlaced || !initial.includes(self) || changed.some(({ membership }) => membership.newest.followers?.includes(name))) return;
+  const unplaced = changed.filter((each) => groups.some(({ group, isPlaced }) => group.name === each.group && !isPlaced));
+  const retired = changed.filter((each) => storedGroups.has(each.group) && !groups.some(({ group }) => group.name === each.group));
+  const members = (unplaced.length > 0 ? unplaced : retired).flatMap(({ membership }) => membership.newest.members);
+  const voters = [...new Set(members.filter((member) => hasRole(member, 'acceptor')).map(({ node }) => node))].sort();
+  // With a removed voter, the group never forms, and its status explains that.
+  if (voters.length <= initial.length || !initial.every((node) => voters.includes(node))) return;
+  throw new ConfigurationError(
+    'MISSING_VOTERS',
+    `the new group ${name} would start only on ${initial.join(', ')}, although the cluster has grown to the voters ${voters.join(', ')}. Give it the part initialMembers([${voters.map((node) => `'${node}'`).join(', ')}]) on every node and client`,
   );
 };
 
