@@ -1,5 +1,6 @@
 import { EMPTY, type Observable, Subject } from 'rxjs';
 import { EVERY_NODE } from '../actor/address.js';
+import { OPEN_ACCESS } from '../transport/open-access.js';
 import type { Transport, TransportCapabilities, TransportStatus } from '../transport/transport.js';
 import type { ChildScheduler } from './virtual-scheduler.js';
 
@@ -14,6 +15,8 @@ interface Carrier {
 /** The transport through which one incarnation of a node uses the simulated network. */
 export class SimulatedTransport<Network extends Carrier = Carrier> implements Transport {
   readonly isLocal = true;
+  /** @internal No other process can reach it. */
+  readonly [OPEN_ACCESS] = (): undefined => undefined;
   readonly capabilities: TransportCapabilities;
   readonly #inbound = new Subject<Uint8Array>();
   readonly #status = new Subject<TransportStatus>();

@@ -2,8 +2,9 @@ import { defer, firstValueFrom, type Observable, race, Subject, throwError, time
 import type { Logger } from '../actor/logger.js';
 import { ConfigurationError, messageOf, StoppedError, SynodError } from '../errors.js';
 import { logEvent } from '../status/events.js';
-import { checkEntrance, isLoopback, type PortAccess } from '../text/port-access.js';
+import type { PortAccess } from '../text/port-access.js';
 import { badAddress, noResponseError } from './address-errors.js';
+import { checkTransportEntrance } from './check-transport-entrance.js';
 import { DROP_REASONS, type DropReason } from './drop-reasons.js';
 import { senderOf } from './frame-codec.js';
 import { Lifecycle } from './lifecycle.js';
@@ -140,19 +141,8 @@ export class DriverTransport implements Transport {
     return this.access?.secret !== undefined && this.#driver.isAuthenticated !== true ? { peers: [] } : undefined;
   }
 
-  /** Throws if the driver is open to others. A node that has a secret expects them, whatever address its driver reports. */
   #checkEntrance(at?: string): void {
-    if (this.access === undefined) return;
-    checkEntrance(
-      {
-        port: 'peer',
-        address: at ?? `the ${this.kind} transport`,
-        isLocal: this.access.secret === undefined && !isRemote(at),
-        isAuthenticated: this.#driver.isAuthenticated === true,
-        remedy: `The ${this.kind} transport does not use SYNOD_SECRET. Require a login in its driver or broker, and set isAuthenticated: true in the driver`,
-      },
-      this.access,
-    );
+    if (this.access !== undefined) checkTransportEntrance(this.#driver, this.access, at);
   }
 
   async #open(signal: AbortSignal): Promise<void> {
@@ -276,12 +266,6 @@ export class DriverTransport implements Transport {
 }
 
 const notRunningError = (): StoppedError => new StoppedError('NOT_RUNNING', 'this transport is not started, or stopped');
-
-/** True if an address has a host beyond loopback. A driver's addresses have any format, so only HOST:PORT and dotted hosts of URLs count. */
-const isRemote = (at: unknown): boolean => {
-  const [, scheme, host = '', port] = /^([\w+]+:\/\/)?(?:[^/]*@)?(\[[\w:.%]+\]|[\w.*-]+)(:\d+)?(?:[/?]|$)/.exec(String(at)) ?? [];
-  return (port !== undefined || (scheme !== undefined && /[.:]/.test(host))) && !isLoopback(host.replace(/^\[|\]$/g, ''));
-};
 
 const isDropReason = (value: unknown): value is DropReason =>
   typeof value === 'string' || typeof (value as { text?: unknown } | undefined)?.text === 'string';

@@ -4,6 +4,7 @@ import { EVERY_NODE } from '../actor/address.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
 import { badAddress, noResponseError } from './address-errors.js';
 import { DROP_REASONS, type DropReason, droppedStatus, dropText } from './drop-reasons.js';
+import { OPEN_ACCESS } from './open-access.js';
 import type { Transport, TransportCapabilities, TransportStatus } from './transport.js';
 
 /** Max number of frames in a node's inbound queue. Further frames are dropped. */
@@ -69,6 +70,8 @@ export class MemoryTransport implements Transport {
   readonly inbound$: Observable<Uint8Array> = this.#inbound$;
   readonly status$: Observable<TransportStatus> = this.#status$;
   readonly isLocal = true;
+  /** @internal No other process can reach it. */
+  readonly [OPEN_ACCESS] = (): undefined => undefined;
   readonly capabilities: TransportCapabilities = { maxFrameBytes: MAX_QUEUED_BYTES, clients: true };
 
   /** `reachedAt` is this transport's address, which must be unique on the network. */

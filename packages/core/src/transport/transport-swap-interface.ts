@@ -1,4 +1,5 @@
 import type { Unsubscribable } from 'rxjs';
+import type { Transport } from './transport.js';
 
 /** A node's progress in a swap of transports. */
 export interface TransportSwapStatus {
@@ -22,6 +23,8 @@ export const SWAP: unique symbol = Symbol.for('@synod/core/transport-swap');
 
 /** The node's view of a transport that `swapTransport` has created. */
 export interface TransportSwap {
+  /** The transports that the node opens at its step. */
+  readonly transports: readonly Transport[];
   readonly listensOnBoth: boolean;
   readonly isAutomatic: boolean;
   /** Starts probing the members on each transport. */

@@ -1,6 +1,7 @@
 import { type SchedulerLike, timer, type Unsubscribable } from 'rxjs';
 import { definedFields } from '../../status/defined-fields.js';
 import { senderOf } from '../../transport/frame-codec.js';
+import type { Transport } from '../../transport/transport.js';
 import type { TransportSwap, TransportSwapStatus } from '../../transport/transport-swap-interface.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { Side, SwapPlan } from './swap-plan.js';
@@ -27,6 +28,7 @@ interface Peer {
 
 /** Tracks on which transport each peer is reachable, and whether this node has taken its step too early. */
 export class SwapMonitor implements TransportSwap {
+  readonly transports: readonly Transport[];
   readonly listensOnBoth: boolean;
   readonly isAutomatic: boolean;
   readonly #peers = new Map<string, Peer>();
@@ -40,6 +42,7 @@ export class SwapMonitor implements TransportSwap {
     private readonly identity: Pick<NodeIdentity, 'self' | 'cluster'>,
     private readonly scheduler: SchedulerLike,
   ) {
+    this.transports = plan.sides.map((side) => plan[side]);
     this.listensOnBoth = plan.sides.length > 1;
     this.isAutomatic = plan.isAutomatic === true;
     this.#isStepConfirmed = plan.step === 1 || plan.isClient || this.isAutomatic;
