@@ -8,7 +8,7 @@ import type { Verdict } from '../../status/verdict.js';
 import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../../wiring/resolved-group.js';
 import { clientObstacle } from './client-obstacle.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';
-import { hasRole, verdictOf } from './group-verdict.js';
+import { hasRole, reliesOnPeers, verdictOf } from './group-verdict.js';
 import { unavailableReason } from './unavailable-reason.js';
 
 /** The node derives its own obstacle from that of the protocol. */
@@ -113,9 +113,7 @@ export const briefStatusOf = (resolved: ResolvedGroup, inputs: GroupStatusInputs
     ...(inputs.legacyLogWait && ({ obstacleDiagnosis: { code: 'UNAVAILABLE' } } satisfies ProtocolStatus)),
     ...(stall !== undefined && ({ obstacleDiagnosis: { code: 'THREAD_BLOCKED' } } satisfies ProtocolStatus)),
   };
-  const { self } = identity;
-  const isMember = (brief.members ?? resolved.topology.nodes).includes(self);
-  const isUnmonitored = brief.mayLead === false && isMember && hasRole(resolved, self, 'leader', inputs);
+  const isUnmonitored = reliesOnPeers(resolved, brief, inputs) && hasRole(resolved, identity.self, 'leader', inputs);
   return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs), isUnmonitored };
 };
 

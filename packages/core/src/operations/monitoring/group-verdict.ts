@@ -1,6 +1,6 @@
 import type { BriefStatus } from '../../status/group-status.js';
 import { nodeVerdict, type Verdict } from '../../status/verdict.js';
-import type { ResolvedGroup } from '../../wiring/resolved-group.js';
+import { isMemberOrJoining, type ResolvedGroup } from '../../wiring/resolved-group.js';
 import { ALL_ROLES } from '../../wiring/topology.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';
 
@@ -18,7 +18,6 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
   const replicas = isMember && !hasReplica && replicaRole !== undefined ? playing(replicaRole) : [];
   // A group without a log has no leader, and sends no heartbeats. Its proposers can judge only by the node's connections.
   const isProposer = protocol.follows !== undefined && isMember && roles.includes('proposer');
-  const reliesOnPeers = isMember && mayLead === false;
   return nodeVerdict({
     ...brief,
     state: inputs.state,
@@ -26,7 +25,7 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
     noQuorum:
       obstacle ??
       (isProposer ? missingQuorum(resolved, playing('acceptor'), inputs) : undefined) ??
-      (reliesOnPeers ? missingLeader(group.name, playing('leader'), inputs) : undefined),
+      (reliesOnPeers(resolved, brief, inputs) ? missingLeader(group.name, playing('leader'), inputs) : undefined),
     watchesQuorum: mayLead ?? (protocol.follows === undefined ? roles.includes('acceptor') : isProposer),
     hasReplica,
     unreachableReplicas: replicas.length > 0 && !replicas.some((node) => responds(node, inputs)) ? replicas : undefined,
@@ -35,6 +34,13 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
     isMemoryFull: hasReplica || (replicaRole !== undefined && roles.includes(protocol.entry)) ? inputs.isMemoryFull() : undefined,
   });
 };
+
+/** True if this member cannot monitor the group's leader, and receives the heartbeats of those that can. A client receives none. */
+export const reliesOnPeers = ({ protocol, topology }: ResolvedGroup, brief: BriefStatus, { identity }: GroupStatusInputs): boolean =>
+  brief.mayLead === false &&
+  (brief.members ?? topology.nodes).includes(identity.self) &&
+  isMemberOrJoining(identity) &&
+  protocol.roles.some(({ hearsOfNodes }) => hearsOfNodes);
 
 export const hasRole = ({ group, topology }: ResolvedGroup, node: string, role: string, { peers }: GroupStatusInputs): boolean => {
   const changed = peers.directory?.groups.find((each) => each.group === group.name)?.membership.newest.members;
