@@ -16,7 +16,7 @@ export class SkipMarkWriter {
   onSkipThrowingCommandsRequest({ slot, commands }: SkipThrowingCommandsRequest, { node }: Address): void {
     const { context, membershipView } = this.leader;
     // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
-    // no caller was given a result.
+    // it gave no caller a result.
     const own = context.self.node;
     if (node === own || !membershipView.runsRole(own, 'learner')) this.onWriteSkipMark({ slot, commands });
   }

@@ -53,7 +53,15 @@ describe('a batch that throws on a majority', () => {
   ])('loses %s', (_, [atB = [], atC = []], skipped) => {
     const t = new RoleBench('learner');
     const healthContext = new HealthContext(t.context, t.effects, membershipViewOf(), 300, replicaOf(), () => false);
-    const batch = { cause: 'threw', slot: 2, reason: '', where: '', size: 3, threw: [{ command: 0, cause: 'overflow' }] } as const;
+    const batch = {
+      cause: 'threw',
+      slot: 2,
+      reason: '',
+      where: '',
+      size: 3,
+      origin: 'a',
+      threw: [{ command: 0, cause: 'overflow' }],
+    } as const;
     const poll = new MajorityPoll(healthContext, batch, false);
     poll.send();
     poll.onThrowReport({ kind: 'synod:throwReport', slot: 2, commands: atB, found: false }, 'b');
@@ -97,6 +105,14 @@ test.each([9, 10])('in format %i, a node that is down delays only the first batc
   }
 });
 
+test('a batch that throws is skipped although its own node is down', () => {
+  const t = throwingOn(...ALL).mute('C→A,B', 'synod:throwReport');
+  t.submit('C', 'bad');
+  expect(healthOf(t.runFor(100).crash('C'), 'A')).toMatchObject({ state: 'checking', cause: 'threw' });
+  t.submit('A', 'y');
+  expect(listed(t.runFor(3000, 'A', 'B'), 'A', 'B')).toEqual(['y', 'y']);
+});
+
 describe('a batch that one replica has executed', () => {
   test.each([[['A']], [['C']], [['A', 'B']], [['B', 'C']]])('stands, and %j copy its effect', (nodes) => {
     const t = throwingOn(...nodes);
@@ -111,6 +127,21 @@ describe('a batch that one replica has executed', () => {
     const t = throwingOn('A').crash('C');
     const bad = t.submit('A', 'bad');
     expect([t.runFor(3000, 'A', 'B').outcome(bad), ...listed(t, 'A', 'B')]).toEqual([2, 'bad', 'bad']);
+  });
+
+  test.each([
+    ['is slow to report that', false],
+    ['has missed an earlier poll', true],
+  ])('stands if that replica has answered its own caller, and %s', (_, hasMissedPoll) => {
+    const t = throwingOn('A', 'B').mute('C→A,B', 'synod:peerExecutedBatch', 'synod:throwReport');
+    if (hasMissedPoll) {
+      Object.assign(t.failingCommands, { A: ['bad', 'worse'], B: ['bad', 'worse'], C: ['worse'] });
+      t.submit('A', 'worse');
+      t.runFor(1000);
+    }
+    const bad = t.submit('C', 'bad');
+    expect(t.runFor(hasMissedPoll ? 100 : 1000).outcome(bad)).toBe(2);
+    expect(listed(t.heal().runFor(5000), ...ALL)).toEqual(['bad', 'bad', 'bad']);
   });
 
   test('stands if a request to skip it arrives after the verdict, also for a replica that starts from a snapshot', () => {

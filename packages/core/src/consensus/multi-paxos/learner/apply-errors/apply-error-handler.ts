@@ -109,7 +109,8 @@ export class ApplyErrorHandler {
     const threw = failures as ThrowingBatch['threw'];
     const where = describeCommandPosition(slot, threw[0].command, threw[0].what);
     const reason = `the state machine threw at ${where}: ${nameOfThrown(threw[0].cause)}`;
-    const batch: ThrowingBatch = { cause: 'threw', slot, reason, threw, where, size: this.#replica.countCommands(entry.payload) };
+    const size = this.#replica.countCommands(entry.payload);
+    const batch: ThrowingBatch = { cause: 'threw', slot, reason, threw, where, size, origin: entry.origin };
     const hasDigest = this.guard.replay.at(slot) !== undefined;
     const poll = this.rules?.pollOn(this.healthContext, batch, this.guard) ?? new MajorityPoll(this.healthContext, batch, hasDigest);
     if (skipped !== undefined || this.#verdict?.slot === slot) return this.#repair(poll);

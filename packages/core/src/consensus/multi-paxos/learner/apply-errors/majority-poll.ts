@@ -9,6 +9,8 @@ import { Poll } from '../health/poll.js';
 
 /** Time in ms for which a learner that did not answer one poll is not waited for in the next ones, unless it is down for longer. */
 const ABSENT_FOR_MS = 5000;
+/** Time in ms for which a poll waits for the batch's own node, which may have answered its callers. (`RULES.md` §4.15) */
+const ORIGIN_TIMEOUT_MS = 2000;
 /** Time in ms for which a replica that throws despite a verdict waits for a snapshot, before it asks whether all others throw too. */
 const DONOR_TIMEOUT_MS = 10_000;
 
@@ -18,6 +20,8 @@ export interface ThrowingBatch extends Finding {
   /** Describes the first command that threw, and its position. */
   readonly where: string;
   readonly size: number;
+  /** The node whose proposer sent the batch. */
+  readonly origin: string;
 }
 
 /**
@@ -122,10 +126,13 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
     const { context, retryMs, timedOutAt } = this.healthContext;
     const silent = this.peersWith(undefined);
     const now = context.now();
-    if (this.ageMs >= retryMs) for (const node of silent) timedOutAt.set(node, now);
+    const { origin } = this.batch;
+    const hasTimedOut = (node: string): boolean => this.ageMs >= Math.max(retryMs, node === origin ? ORIGIN_TIMEOUT_MS : 0);
+    for (const node of silent.filter(hasTimedOut)) timedOutAt.set(node, now);
     const isAbsent = (node: string): boolean => {
       const at = timedOutAt.get(node);
-      return at !== undefined && (now - at < ABSENT_FOR_MS || (lastHeartbeatOf(context, node)?.at ?? now) < at);
+      if (at === undefined) return false;
+      return (node === origin ? hasTimedOut(node) : now - at < ABSENT_FOR_MS) || (lastHeartbeatOf(context, node)?.at ?? now) < at;
     };
     return silent.every(isAbsent) ? silent : undefined;
   }
