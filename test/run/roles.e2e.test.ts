@@ -56,7 +56,9 @@ test('a cluster with a witness and a read replica is founded, joined, stopped an
   writeFileSync(backup, Buffer.from(await (await fetchAsOperator(`${r.operator}/backup`)).arrayBuffer()));
   for (const { program } of [r, w, a, d]) expect(await program.kill('SIGTERM')).toBe(0);
   const restored = { SYNOD_CLUSTER: 'restored', SYNOD_DATA: 'restored' };
-  expect(await spawn('a', { ...restored, SYNOD_RESTORE: backup }).ending()).toEqual([0, expect.stringContaining('has the data')]);
+  const restore = (variables = {}) => spawn('a', { ...restored, SYNOD_RESTORE: backup, ...variables }).ending();
+  expect(await restore()).toEqual([2, expect.stringMatching(/SYNOD_ROLES=\S*d=acceptor/)]);
+  expect(await restore({ SYNOD_RESTORE_CONFIRM: 'restored' })).toEqual([0, expect.stringContaining('has the data')]);
   await untilReady(...(await Promise.all(cluster.ids.map((id) => start(id, restored)))));
   expect(await visit()).toBe('1,2');
 });
