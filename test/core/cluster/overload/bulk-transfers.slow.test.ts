@@ -14,10 +14,9 @@ const files = (protocol = multiPaxos()) =>
   });
 
 test.each([
-  // An entry holds a file twice, in the command and in its writes.
-  ['the log', multiPaxos(), 0, 2],
-  ['a snapshot', multiPaxos({ snapshot: { slots: 10, bytes: 500_000 }, tail: 2 }), 1, 1],
-])('a follower fetches %s at 5 Mbit/s with few copies', async (_, protocol, snapshots, copies) => {
+  ['the log', multiPaxos(), 0],
+  ['a snapshot', multiPaxos({ snapshot: { slots: 10, bytes: 500_000 }, tail: 2 }), 1],
+])('a follower fetches %s at 5 Mbit/s with few copies', async (_, protocol, snapshots) => {
   const cluster = new LoadedCluster({ part: () => files(protocol), clients: 1 });
   const follower = cluster.follower();
   cluster.crash(follower);
@@ -28,9 +27,9 @@ test.each([
   cluster.network.bandwidthOf = () => ({ mbitPerSecond: 5, overtaking: true });
   let transfers = 0;
   cluster.start(follower).events$.subscribe(({ event }) => (transfers += Number(event === 'snapshot transfer')));
-  cluster.runUntil(() => appliedBy(follower) >= target, copies * 20_000, 500);
+  cluster.runUntil(() => appliedBy(follower) >= target, 20_000, 500);
   expect([transfers, cluster.elections]).toEqual([snapshots, 0]);
-  expect(cluster.network.sentBytes - sentBefore).toBeLessThan(1.5 * copies * FILES * FILE_BYTES);
+  expect(cluster.network.sentBytes - sentBefore).toBeLessThan(1.5 * FILES * FILE_BYTES);
 });
 
 test.each([[[100_000]], [[100, 400_000, 20_000]]])('results of %j bytes cross a link of 20 Mbit/s with few copies', async (sizes) => {

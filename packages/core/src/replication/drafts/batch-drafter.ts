@@ -38,6 +38,8 @@ const crowdedError = (): RefusedError =>
 
 /** Runs the commands of one batch in a tentative state, and records their effects. It may take several attempts, each in a fresh state. */
 export class BatchDrafter {
+  /** Known after the first attempt. */
+  commandCount = 0;
   /** The commands that are left out of each attempt, with their errors. */
   readonly #failures = new Map<number, unknown>();
   #refusals = NO_REFUSALS;
@@ -68,6 +70,7 @@ export class BatchDrafter {
     const { parts, at } = this;
     const attempt = BatchAttempt.of(parts, this.payload, this.#refusals, this.#encodesEach, managed, keys);
     if (attempt === undefined) return this.isLastResort ? NO_EFFECTS : 'declined';
+    this.commandCount = attempt.size;
     attempt.beforeCommand = this.monitor?.beforeCommand;
     const writes = this.#recordsEach ? this.#runEach(attempt, transaction) : this.#runAll(attempt, transaction);
     if (writes === undefined) return 'retry';

@@ -1,6 +1,7 @@
 import { deflateSync, inflateSync } from 'fflate/browser';
+import { decodeDelta, encodeDelta } from '../../encoding/byte-delta.js';
 import { ByteReader, ByteWriter, MalformedError } from '../../encoding/byte-reader-writer.js';
-import { concatBytes } from '../../encoding/concat-bytes.js';
+import { concatBytes, withFirstByte } from '../../encoding/concat-bytes.js';
 import { decodeExactly, encodeField } from '../../encoding/field-bytes.js';
 import { ascii, blob, f64, flag, list, structure } from '../../encoding/field-codecs.js';
 import { Slab } from '../../encoding/slab.js';
@@ -47,23 +48,32 @@ const PART_HEADER_BYTES = 13;
 /** Max size in bytes of a part. It blocks a link no longer than other messages with entries do. */
 const MAX_PART_BYTES = 120 * 1024;
 
+/** The first byte of a body that is a delta from the entry's commands. Any other body starts with the length of its results. */
+const DELTA = 0xff;
+/** Min mean size in bytes of a batch's commands, from which it pays to look for their arguments in the writes. */
+const MIN_SHARED_COMMAND_BYTES = 512;
+
 /** Drafts stay in the recent log, so they share no buffer with frames. */
 const DRAFT_SLAB = new Slab(16 * 1024);
 
 const recordField = structure<CommandRecord>({ id: ascii, argsDigest: ascii, expiresAt: f64, outcome: blob, threw: flag });
 const [blobsField, recordsField] = [list(blob, 4), list(recordField, 15)];
 
-export const encodeEffects = ({ results, writes, records }: BatchEffects): Uint8Array => {
+/** Encodes the effects of the `commandCount` commands in `payload`. A large argument that a command stores is not repeated. */
+export const encodeEffects = ({ results, writes, records }: BatchEffects, payload: Uint8Array, commandCount: number): Uint8Array => {
   const writer = new ByteWriter(blob.size(results) + blobsField.size(writes) + recordsField.size(records));
   writer.blob(results);
   blobsField.write(writes, writer);
   recordsField.write(records, writer);
-  return writer.bytes;
+  const body = writer.bytes;
+  if (body.length < MIN_SHARED_COMMAND_BYTES || payload.length < commandCount * MIN_SHARED_COMMAND_BYTES) return body;
+  const delta = encodeDelta(body, payload);
+  return delta.length < body.length ? withFirstByte(DELTA, delta) : body;
 };
 
-/** The writes are views of `body`. The results and records outlive the entry, and so are copies. Throws `MalformedError`. */
-export const decodeEffects = (body: Uint8Array): BatchEffects => {
-  const reader = new ByteReader(body);
+/** The writes may be views of `body`. The results and records outlive the entry, and so are copies. Throws `MalformedError`. */
+export const decodeEffects = (body: Uint8Array, payload: Uint8Array): BatchEffects => {
+  const reader = new ByteReader(body[0] === DELTA ? decodeDelta(body.subarray(1), payload) : body);
   const [results, writes, records] = [reader.blob().slice(), blobsField.read(reader), recordsField.read(reader)];
   reader.end();
   return { results, writes, records: records.map((record) => ({ ...record, outcome: record.outcome.slice() })) };

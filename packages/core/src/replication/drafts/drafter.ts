@@ -112,7 +112,8 @@ export class Drafter {
           transaction = undefined;
         }
         if (effects === 'declined') break;
-        const encoded = encodeDraft(header, encodeEffects(effects), step.entryBytes - batch.payload.length, step.entryBytes);
+        const body = encodeEffects(effects, batch.payload, drafter.commandCount);
+        const encoded = encodeDraft(header, body, step.entryBytes - batch.payload.length, step.entryBytes);
         if (step.hasFixedSlots && encoded.length > 1) break;
         const slot = step.hasFixedSlots ? step.index + drafts.length : undefined;
         const { id, base, index, time } = header;
@@ -198,7 +199,7 @@ export class Drafter {
   }
 
   /** Expects `entry` to be chosen in `slot`, because an acceptor has voted for it. Later drafts then build on its draft. */
-  expect(slot: number, { type, session, seq, draft }: Entry): void {
+  expect(slot: number, { type, session, seq, payload, draft }: Entry): void {
     if (slot !== this.expectedEnd || type === EntryType.Barrier || (draft !== undefined && draft[0] !== DraftKind.Whole)) return;
     this.#expectedEnd = slot + 1;
     const header = headerOf(draft);
@@ -209,7 +210,7 @@ export class Drafter {
         session,
         seq,
         slot,
-        effects: { ...decodeEffects(bodyOf(draft as Uint8Array) as Uint8Array), threw: [] },
+        effects: { ...decodeEffects(bodyOf(draft as Uint8Array) as Uint8Array, payload), threw: [] },
       });
     } catch {
       // The replica reports the damaged draft if it is chosen.
