@@ -48,7 +48,7 @@ const start = async (options: Omit<DurableActorsOptions, 'actors'> = {}) => {
       this.send(Notes, this.key).fetch();
       this.after(1).fetch();
     }
-    async fetch() {
+    async fetch(): Promise<unknown> {
       this.state.notes.push('fetched');
       return new URL('https://example.com');
     }

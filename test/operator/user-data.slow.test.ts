@@ -92,21 +92,20 @@ test.each([
       add: ({ secrets }, secret: unknown) => void secrets.push(secret),
       addInstance: ({ secrets }, secret: string) => void secrets.push(new Card(secret)),
       addPromise: ({ secrets }, secret: string) => void secrets.push({ secret, later: Promise.resolve(secret) }),
-      returnPromise: (_value, secret: string) => ({ secret, later: Promise.resolve(secret) }),
+      returnPromise: (_value, secret: string): unknown => ({ secret, later: Promise.resolve(secret) }),
       reject: (_value, _secret: string) => throwing(Error)(),
       bug: (_value, _secret: string) => throwing(TypeError)(),
     },
     reads: {
       bugInRead: (_value, _secret: string) => throwing(TypeError)(),
-      readPromise: (_value, secret: string) => ({ secret, later: Promise.resolve(secret) }),
+      readPromise: (_value, secret: string): unknown => ({ secret, later: Promise.resolve(secret) }),
     },
   });
   const { a, fail, check, log } = await start(() => [accounts]);
   const client = a.of(accounts);
   await client.add(DATA, LONG_DEADLINE);
-  await client.addInstance(DATA, LONG_DEADLINE);
   await fail(
-    ...(['addPromise', 'returnPromise', 'reject', 'bug', 'bugInRead', 'readPromise'] as const).map(
+    ...(['addInstance', 'addPromise', 'returnPromise', 'reject', 'bug', 'bugInRead', 'readPromise'] as const).map(
       (name) => () => client[name](DATA, LONG_DEADLINE),
     ),
     () => client.add({ secret: DATA, later: Promise.resolve(DATA) }),

@@ -124,7 +124,7 @@ const classesOf = (packages: Packages, isWriting: boolean) => {
   class Till extends DurableActor {
     state = { payments: [] as string[] };
 
-    pay(name: string, _details: unknown) {
+    pay(name: string, _details: unknown): unknown {
       if (isWriting && name === 'thrown') throw Object.assign(new Error('declined'), { code: 'DECLINED' });
       this.state.payments.push(name);
       return isWriting && name === 'refused' ? () => {} : this.turnId;

@@ -100,10 +100,18 @@ const VALUES: readonly ((n: number, other: () => unknown) => unknown)[] = [
 
 const make = (kind: number, n: number, other: () => unknown): unknown => VALUES[kind % VALUES.length]?.(n, other);
 
+const asData = (part: unknown): unknown => (part instanceof Point ? { ...part } : part);
+
+/** Returns a command that creates a plain object in place of each instance, which log format 12 would refuse. */
+export const withoutInstances = (command: Command): Command => ({
+  ...command,
+  steps: command.steps.map((step) => (make(step.value, 0, () => 0) instanceof Point ? { ...step, value: 1 } : step)),
+});
+
 /** An initial value with one part of each given kind, and `filler` further parts. */
 export const initialOf = (kinds: readonly number[], filler: number): Fields => {
   const shared = { n: 0 };
-  const parts = kinds.map((kind, i) => [`part ${i}`, make(kind, i + 1, () => shared)]);
+  const parts = kinds.map((kind, i) => [`part ${i}`, asData(make(kind, i + 1, () => shared))]);
   return Object.fromEntries([...parts, ['a', {}], ['b', [3, {}, 1]], ...Array.from({ length: filler }, (_, i) => [`filler ${i}`, i])]);
 };
 

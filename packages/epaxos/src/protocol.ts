@@ -52,8 +52,8 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
       },
       acceptor: (context, effects, placement, options, replicated) =>
         admitted<AcceptorMessage>(
-          new Acceptor(context, effects, placement, options, isReplicatedValue(replicated), () =>
-            initialChunksOf(replicated, options.commandBytes),
+          new Acceptor(context, effects, placement, options, isReplicatedValue(replicated), (format) =>
+            initialChunksOf(replicated, format, options.commandBytes),
           ),
         ),
       learner: (context, effects, placement, options, replicated) =>

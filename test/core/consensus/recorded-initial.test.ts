@@ -20,7 +20,7 @@ test.each([
     before.snapshot(() => Uint8Array.of(7)),
     (header) => header.u8(),
   );
-  after.upgrade(initialChunksOf(machineOf('recorded'), 4096));
+  after.upgrade(initialChunksOf(machineOf('recorded'), 8, 4096));
   expect(restored.query(null)).toBe(expected);
 });
 
@@ -32,7 +32,7 @@ test('after a snapshot of no commands is restored, an initial value that is too 
       before.snapshot(() => Uint8Array.of(7)),
       (header) => header.u8(),
     );
-    after.upgrade(initialChunksOf(machineOf(id), 1));
+    after.upgrade(initialChunksOf(machineOf(id), 8, 1));
   };
   expect(upgradeWith('own')).not.toThrow();
   expect(upgradeWith('edited')).toThrow(/"initial" of this node differs/);

@@ -34,7 +34,6 @@ const users = () =>
       isGold: (value, name: string) => value.all.some((user) => user.name === name && user.level === LEVELS.gold),
       greetWith: (value, name: string) => value.all.push({ name, cart: { greet: () => name } }),
       shop: (value, name: string) => value.all.push({ name, cart: new Cart(['x']) }),
-      count: (value) => ((value.all.at(-1) as User).cart as Cart).count(),
       later: (value): unknown => {
         value.all.length = 0;
         return Promise.resolve(1);
@@ -90,16 +89,11 @@ test('a command that puts a function into the value is refused, and others of it
   for (const self of ['a', 'b', 'c']) expect(query(self, 'names')).toEqual(['ada', 'eve']);
 });
 
-test('a stored class instance becomes plain data after its command, and its executor warns once', () => {
-  const { cluster, submit } = deployed();
-  expect(submit(['shop', 'ada'], ['count'])).toEqual([1, expect.objectContaining({ code: 'COMMAND_THREW' })]);
-  expect(submit(['count'])).toEqual([expect.objectContaining({ code: 'COMMAND_THREW' })]);
-  submit(['shop', 'bob']);
-  expect(
-    cluster.log.filter((line) =>
-      /^group replicated: replicated.*an instance of Cart .* at value\.all\[0\]\.cart.* without count.* last command was shop/.test(line),
-    ),
-  ).toHaveLength(1);
+test('a command that stores a class instance is refused, and has no effect', () => {
+  const { submit, query } = deployed();
+  const message = expect.stringContaining('value.all[0].cart is an instance of Cart');
+  expect(submit(['shop', 'ada'])).toEqual([expect.objectContaining({ code: 'NOT_PLAIN_DATA', message })]);
+  expect(query('a', 'names')).toEqual([]);
 });
 
 test('a command that returns a Promise has no effect, and its caller gets an error', () => {

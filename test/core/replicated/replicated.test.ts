@@ -177,7 +177,7 @@ describe('reads', () => {
       ],
       [
         'a command that is a generator',
-        () => replicated({ initial, commands: { *each() {} }, reads: {} }),
+        () => replicated({ initial, commands: { *each(): unknown {} }, reads: {} }),
         'replicated({ … }): commands.each is a generator, which does nothing when it is called',
       ],
       [
@@ -217,7 +217,7 @@ describe('reads', () => {
   });
 
   test('a new value without "reads" follows the current rules', async () => {
-    expect(() => replicated({ initial: { run() {} }, commands: {} })).toThrow('initial.run is a function');
+    expect(() => replicated({ initial: { run() {} } as object, commands: {} })).toThrow('initial.run is a function');
     const part = replicated({ initial: { tags: new Set(['a']) }, commands: { tag: (value, tag: string) => value.tags.add(tag) } });
     expect(await (await startSingleNode(part)).of(part).tag('b')).toEqual(new Set(['a', 'b']));
   });

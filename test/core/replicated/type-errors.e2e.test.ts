@@ -13,6 +13,7 @@ import type { SqliteDatabase } from '@synod/sqlite';
 class Account extends DurableActor {
   state = { balance: 5 };
   balance() { return this.state.balance; }
+  each(visit: () => void) { visit(); }
 }
 declare const node: Node;
 declare const database: SqliteDatabase;
@@ -34,7 +35,7 @@ const errorsOf = (calls: readonly string[]): readonly string[] => {
   onTestFinished(() => rmSync(directory, { recursive: true }));
   symlinkSync(pathOf('../../node_modules'), join(directory, 'node_modules'), 'junction');
   writeFileSync(join(directory, 'main.mts'), [DECLARATIONS, ...calls].join('\n'));
-  const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--pretty', 'false'];
+  const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--target', 'esnext', '--pretty', 'false'];
   const compiler = pathOf('../../../node_modules/typescript/bin/tsc');
   const { stdout } = spawnSync(process.execPath, [compiler, ...flags, 'main.mts'], { cwd: directory, encoding: 'utf8' });
   return stdout.split(/^main\.mts/m).slice(1);
@@ -88,6 +89,14 @@ const MISTAKES: readonly (readonly [program: string, hint: string])[] = [
   ["counter.total({ consistency: 'local' });", 'write undefined before the options'],
   ["watch$(counter, 'total', { timeout: 1 });", 'write undefined before the options'],
   ['counter.add(1, { timeout: 1 });', 'write { deadline }'],
+  ["replicated({ initial: { links: [new URL('a:')] }, commands: {} });", 'initial.links[…] has a method or function'],
+  [
+    'replicated({ initial, commands: { clear: (_, by: { list: string; where?: () => boolean }) => by.list } });',
+    'the argument has a method',
+  ],
+  ['replicated({ initial, commands: {}, reads: { keys: (value) => Object.keys(value).values() } });', 'the result has a method'],
+  ['durableActors({ actors: { Page: class extends DurableActor { state = { like: /a/ }; } } });', 'Page.state.like has a method'],
+  ["bank.Account('ada').each(() => {});", 'the argument is a function'],
 ];
 
 test('the first line of the first error says what to write instead', () => {
@@ -108,6 +117,10 @@ test('the hints accept programs that give their types in another way', () => {
       'const cell = <Item,>(item: Item) => replicated({ initial: { item, all: [item] }, commands: { set: (value, next: Item) => (value.item = next) } });',
       'const list = <Item,>(all: Item[]) => replicated({ initial: { all }, commands: { add: (value, item: Item) => value.all.push(item) } });',
       'const any = <State extends object>(initial: State) => replicated({ initial, commands: { count: (value) => Object.keys(value).length } });',
+      'type Tree = { at: Temporal.Instant; vector: Float16Array; id: string & { brand: 1 }; children: Map<string, Tree[]> };',
+      'const trees = replicated({ initial: { all: [] as Tree[] }, commands: { add: (value, tree: Tree) => value.all.push(tree) }, reads: { first: (value) => value.all[0] } });',
+      'const first: Promise<Tree | undefined> = node.of(trees).first();',
+      'const cells = <Item,>(item: Item) => node.of(durableActors({ actors: { Cell: class extends DurableActor { state = { item }; set(next: Item) { return (this.state.item = next); } } } })).Cell("a").set(item);',
       "watch$(counter, 'total', undefined, { timeout: 1 }).subscribe((total: number) => total);",
     ]),
   ).toEqual([]);

@@ -98,7 +98,7 @@ test.each(WITHOUT_FORMATS)('under %s, a new value has format 12 from its first c
     2,
     'NOT_PLAIN_DATA',
     5,
-    'RESULT_TOO_LARGE',
+    'NOT_PLAIN_DATA',
   ]);
   const kept = new Map<unknown, unknown>([[1, new Set([Uint8Array.of(1)])]]);
   expect(await client.submit(['keep', kept])).toEqual(kept);

@@ -10,7 +10,7 @@ const echoClient = async () => {
 
 const HALF = '🎉'.slice(0, 1);
 
-test('a lone surrogate arrives unchanged, and an instance with only getters is refused', async () => {
+test('a lone surrogate arrives unchanged, and an instance is refused', async () => {
   class Price {
     readonly #cents = 100;
     get cents(): number {
@@ -23,6 +23,6 @@ test('a lone surrogate arrives unchanged, and an instance with only getters is r
   for (const call of [client.echo, client.read]) {
     for (const argument of [HALF, { [HALF]: 1 }, [{ title: `a${HALF}` }]]) expect(await call(argument)).toEqual(argument);
     await expect(call({ price: new Discounted() })).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
-    expect(await call(new Marker())).toEqual({});
+    await expect(call(new Marker())).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
   }
 });

@@ -87,7 +87,7 @@ describe.each([
       message: expect.stringContaining('value.kept.run is a function'),
     });
     expect(submit('keep', new Map([['file', new Blob([])]]))).toMatchObject({ code: 'NOT_PLAIN_DATA' });
-    expect(submit('answerError')).toMatchObject({ code: 'RESULT_TOO_LARGE', message: expect.stringContaining('result is an Error') });
+    expect(submit('answerError')).toMatchObject({ code: 'NOT_PLAIN_DATA', message: expect.stringContaining('result is an Error') });
     expect(query('sorted')).toMatchObject({ code: 'QUERY_FAILED', message: expect.stringContaining('changes the value') });
     expect(query('all')).toStrictEqual({ list: [2, 1], kept: data });
   });

@@ -29,12 +29,6 @@ test('a method that freezes the collections and dates of its state, as immer doe
   expect(await run('key', ({ set }) => set.add('c').size)).toBe(4);
 });
 
-test('a typed array that cannot be stored fails its turn with its path', async () => {
-  const run = await start();
-  const refusal = { code: 'NOT_PLAIN_DATA', message: expect.stringContaining('state.other is a Float16Array') };
-  await expect(run('key', (state) => void (state.other = Float16Array.of(1)))).rejects.toMatchObject(refusal);
-});
-
 test.each([
   ['arrays', (inner: unknown) => [inner]],
   ['objects', (inner: unknown) => ({ inner })],

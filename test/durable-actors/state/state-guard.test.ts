@@ -147,11 +147,10 @@ describe('a symbol key fails the turn', () => {
     const run = await actorWith(() => ({ record: {} }));
     await expect(run(change)).rejects.toMatchObject(lost);
   });
+});
 
-  test('of the initial state', async () => {
-    const run = await actorWith(() => ({ record: { [key]: 1 } }));
-    await expect(run(() => 0)).rejects.toMatchObject(lost);
-  });
+test('a symbol key of the initial state fails the start', async () => {
+  await expect(actorWith(() => ({ record: { [Symbol('mark')]: 1 } }))).rejects.toThrow('state.record has the key Symbol(mark)');
 });
 
 test('a property of a Map fails the turn that sets it', async () => {

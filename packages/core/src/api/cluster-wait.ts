@@ -127,8 +127,8 @@ export class ClusterWait {
 
 /** Copies plain data, because a caller may reuse an argument as soon as the call has returned. The real client validates anything else. */
 const snapshotOf = (value: unknown): { readonly value: unknown; readonly bytes: number } => {
-  const { copy, lost, instance } = plainCopy(value);
-  return { value: lost === undefined && instance === undefined ? copy : value, bytes: sizeOf(copy) };
+  const { copy, lost } = plainCopy(value);
+  return { value: lost === undefined ? copy : value, bytes: sizeOf(copy) };
 };
 
 /** Returns the approximate size of plain data in bytes. */

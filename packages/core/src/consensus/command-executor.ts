@@ -8,7 +8,7 @@ import { queryFailureText } from '../replication/client-types-and-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
 import { describeCommands } from '../replication/describe-commands.js';
-import { FORMATLESS } from '../replication/format-rules.js';
+import { FORMATLESS, withTypesOf } from '../replication/format-rules.js';
 import { initialSnapshotOf } from '../replication/initial-snapshot.js';
 import type { LogPosition, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
 import { withFormat12Globals } from '../replication/values/command-globals.js';
@@ -96,8 +96,8 @@ const digestOfChunks = (chunks: readonly Uint8Array[]): Uint8Array => {
  * Returns the chunks of a value's initial state, for the command that upgrades a new group (`CommandExecutor.upgrade`). The machine must not
  * have executed a command. If they exceed `maxBytes`, returns their digest instead, against which each replica checks its own.
  */
-export const initialChunksOf = (machine: StateMachine, maxBytes: number): readonly Uint8Array[] => {
-  const chunks = initialSnapshotOf(machine)?.chunks ?? [];
+export const initialChunksOf = (machine: StateMachine, format: number, maxBytes: number): readonly Uint8Array[] => {
+  const chunks = initialSnapshotOf(machine, format)?.chunks ?? [];
   const fits = chunks.reduce((bytes, { length }) => bytes + length, 0) <= maxBytes;
   return [STRICT_RULES_MARK, ...(fits ? [INITIAL_STATE_MARK, ...chunks] : [INITIAL_DIGEST_MARK, digestOfChunks(chunks)])];
 };
@@ -177,27 +177,33 @@ export class CommandExecutor {
    */
   upgrade(payloads: readonly Uint8Array[] = [], isFirst = this.#isPristine): () => void {
     const [before, format] = [this.#format, formatOfUpgrade(payloads)];
-    const revert = this.isUpgraded ? () => {} : this.#trackWrites(payloads.slice(format === FORMATLESS.newest ? 1 : 0), isFirst);
-    if (revert !== undefined) this.#format = Math.max(before, format);
+    const revert = this.isUpgraded ? () => {} : this.#trackWrites(payloads.slice(format === FORMATLESS.newest ? 1 : 0), format, isFirst);
+    if (revert !== undefined) this.#setFormat(Math.max(before, format));
     return () => {
       revert?.();
-      this.#format = before;
+      this.#setFormat(before);
     };
   }
 
+  #setFormat(format: number): void {
+    this.#format = format;
+    const managed = unwrapManagedState(this.machine);
+    if (managed !== undefined) managed.hasFormat12Types = format === FORMATLESS.newest;
+  }
+
   /** Returns undefined if the machine is not a value. */
-  #trackWrites(payloads: readonly Uint8Array[], isFirst: boolean): (() => void) | undefined {
+  #trackWrites(payloads: readonly Uint8Array[], format: number, isFirst: boolean): (() => void) | undefined {
     const isStrict = payloads[0] !== undefined && sameBytes(payloads[0], STRICT_RULES_MARK);
     const [mark, ...initial] = payloads.slice(isStrict ? 1 : 0);
     if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_STATE_MARK)) {
       this.machine.restore(initial.map((chunk) => new Uint8Array(chunk)));
       unwrapManagedState(this.machine)?.useLegacyRules();
-    } else if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_DIGEST_MARK)) this.#checkInitial(initial[0] as Uint8Array);
+    } else if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_DIGEST_MARK)) this.#checkInitial(initial[0] as Uint8Array, format);
     return unwrapManagedState(this.machine)?.upgrade(isFirst && isStrict);
   }
 
-  #checkInitial(recorded: Uint8Array): void {
-    this.#initialDigest ??= digestOfChunks(initialSnapshotOf(this.machine)?.chunks ?? []);
+  #checkInitial(recorded: Uint8Array, format: number): void {
+    this.#initialDigest ??= digestOfChunks(initialSnapshotOf(this.machine, format)?.chunks ?? []);
     if (sameBytes(recorded, this.#initialDigest)) return;
     throw new ExecutionError(
       'APPLY_FAILED',
@@ -219,7 +225,7 @@ export class CommandExecutor {
     const codecs = this.#codecs;
     let command: unknown;
     try {
-      command = codecs.command.decode(payload);
+      command = withTypesOf(this.#format, () => codecs.command.decode(payload));
     } catch {
       return failedOutcome('invalid', 'the command cannot be decoded');
     }
@@ -363,7 +369,8 @@ export class CommandExecutor {
   }
 
   #outcomeOf(type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome {
-    return this.isUpgraded ? losslessCallOutcome(type, codec, result) : { outcome: 'done', value: codec.encode(result).slice() };
+    if (!this.isUpgraded) return { outcome: 'done', value: codec.encode(result).slice() };
+    return losslessCallOutcome(type, codec, result, this.#format === FORMATLESS.newest ? 'value' : 'legacy value');
   }
 }
 

@@ -1,4 +1,5 @@
 import type { CommandContext } from '../replication/command-context.js';
+import type { CallHint, NonDataHint } from '../replication/values/non-data-hint.js';
 import type { IfNever, NoAsyncCommand, NoAsyncRead, NoPromise } from '../wiring/reject-async.js';
 
 /*
@@ -33,14 +34,19 @@ type OneArgument<Run, Context extends unknown[]> = Run extends (value: never, ar
     ? OneArgumentHint
     : unknown;
 
+type OnlyData<Run> = IfHint<Run, Run extends (value: never, ...rest: infer Rest) => infer Result ? CallHint<Rest[0], Result> : never>;
+
 // `Extract` leaves the keys unchanged, but keeps the compiler from inferring the functions from these types.
 export type CheckedCommands<Commands> = {
   readonly [Name in Extract<keyof Commands, PropertyKey>]: NoPromise<Commands[Name], NoAsyncCommand> &
-    OneArgument<Commands[Name], [CommandContext]>;
+    OneArgument<Commands[Name], [CommandContext]> &
+    OnlyData<Commands[Name]>;
 };
 
 export type CheckedReads<Reads> = {
-  readonly [Name in Extract<keyof Reads, PropertyKey>]: NoPromise<Reads[Name], NoAsyncRead> & OneArgument<Reads[Name], []>;
+  readonly [Name in Extract<keyof Reads, PropertyKey>]: NoPromise<Reads[Name], NoAsyncRead> &
+    OneArgument<Reads[Name], []> &
+    OnlyData<Reads[Name]>;
 };
 
 /** The hint for each part of `Value` whose type the compiler cannot infer from an empty literal. `Depth` limits the recursion. */
@@ -65,7 +71,7 @@ type UntypedIn<Run> = Run extends (value: infer Value, ...rest: never) => unknow
  * Resolves to `Hint`, unless that is `never` or depends on a type parameter (see `NoPromise`). The condition on `Commands` delays the
  * decision until a call is checked.
  */
-type IfHint<Commands, Hint> = IfNever<Commands extends unknown ? () => NeverIfHint<Hint> : never, Hint>;
+export type IfHint<Commands, Hint> = IfNever<Commands extends unknown ? () => NeverIfHint<Hint> : never, Hint>;
 type NeverIfHint<Hint> = [Hint] extends [never] ? unknown : Hint extends string | object ? never : unknown;
 
 /** Checks the value as the commands see it, because a command that declares the type of its value needs none in `initial`. */
@@ -74,7 +80,7 @@ export interface CheckedInitial<State, Commands> {
     Commands,
     State extends string | number | bigint | boolean
       ? { 'initial must be an object: write { value: 0 }': never }
-      : UntypedIn<Commands[keyof Commands]>
+      : UntypedIn<Commands[keyof Commands]> | NonDataHint<State, 'initial'>
   >;
 }
 

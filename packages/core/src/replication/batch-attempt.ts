@@ -11,6 +11,7 @@ import type { CommandKey } from './idempotency/keyed-commands.js';
 import type { Outcome } from './log/batch-encoding.js';
 import type { LogPosition } from './state-machine.js';
 import { suspendStackTraces } from './thrown-errors.js';
+import { resultRulesOf } from './values/lossless-results.js';
 import type { ManagedState, SlotTransaction } from './values/managed-state.js';
 import { withResultLimit } from './values/result-limit.js';
 
@@ -75,7 +76,7 @@ export class BatchAttempt implements CommandSource {
     const { machine, codecs, batches } = parts;
     const nameOf = (command: number): string => `the command ${describeValue(commands[command], MAX_DESCRIPTION_CHARACTERS)}`;
     this.refusals = excluded;
-    this.#captured = new CapturedResults(codecs.result, batches.results, new Array(commands.length), nameOf, managed !== undefined);
+    this.#captured = new CapturedResults(codecs.result, batches.results, new Array(commands.length), nameOf, resultRulesOf(managed));
     this.keys =
       keys &&
       table &&

@@ -1,6 +1,6 @@
 import type { BatchCodec, Codec } from './codec.js';
 import { type Outcome, WITHHELD } from './log/batch-encoding.js';
-import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
+import { exactOutcome, isPreservedByCodec, type ResultRules } from './values/lossless-results.js';
 import { simpleCopy } from './values/plain-data.js';
 import { OVERSIZED } from './values/result-limit.js';
 
@@ -23,7 +23,7 @@ export class CapturedResults {
      * encoding, even if the codec alters them.
      */
     private readonly nameOf?: (command: number) => string,
-    private readonly onlyExact = false,
+    private readonly rules: ResultRules = 'custom',
   ) {}
 
   /** Captures a command's result. `mayChange` is true if a later command may mutate its contents. */
@@ -33,10 +33,10 @@ export class CapturedResults {
     if (typeof result === 'number' && result !== 0) return;
     if (result === OVERSIZED) return this.setOutcome(command, WITHHELD);
     const { nameOf } = this;
-    if (nameOf !== undefined && !isPreservedByCodec(this.codec, result)) {
+    if (nameOf !== undefined && !isPreservedByCodec(this.codec, result, this.rules)) {
       this.setOutcome(
         command,
-        exactOutcome(result, () => nameOf(command), 'The command was executed', this.onlyExact),
+        exactOutcome(result, () => nameOf(command), 'The command was executed', this.rules),
       );
       return;
     }

@@ -1,6 +1,7 @@
 import { oneLine } from '../text/sanitize-line.js';
 import { isObject } from './values/owned-object.js';
 import { childrenOf, type PathStep } from './values/property-paths.js';
+import { isTemporal } from './values/temporal-values.js';
 
 /** Default max length in characters of a value's description. */
 const MAX_DESCRIPTION_CHARACTERS = 80;
@@ -22,6 +23,7 @@ const textOf = (part: unknown, budget: { left: number }): string => {
   if (typeof part === 'bigint') return `${part}n`;
   if (!isObject(part)) return Object.is(part, -0) ? '-0' : String(part);
   if (part instanceof Date) return Number.isNaN(part.getTime()) ? 'an invalid date' : part.toISOString();
+  if (isTemporal(part)) return String(part);
   if (ArrayBuffer.isView(part) || part instanceof ArrayBuffer) return `${part.byteLength} bytes`;
   const texts: string[] = [];
   for (const [step, inner] of childrenOf(part)) {

@@ -8,8 +8,7 @@ import {
   THROWN_RESULT_FORMAT,
   TRACKED_FORMAT,
 } from './log/entry.js';
-import type { ManagedState } from './values/managed-state.js';
-import { withTruncatedViews } from './values/typed-array-msgpack-extension.js';
+import { withLegacyTypes } from './values/legacy-types.js';
 
 /*
  * The ways in which execution differs between log formats. Only this file and `legacy/` compare execution formats. Other code follows the newest
@@ -40,12 +39,12 @@ export const hasDrafts = (format = 1): boolean => format >= DRAFT_FORMAT;
 /** Returns true if a majority confirms the writes of such a value, because every replica runs its commands. */
 export const confirmsValues = (format: number): boolean => format === CONFIRMED_FORMAT;
 
-/** Executes a batch with the encoding of results that its format has. */
-export const withResultsOf = <Result>(format: number, execute: () => Result): Result =>
-  followsFormat12(format) ? execute() : withTruncatedViews(execute);
+/** Calls `execute` while the codecs have only the types that a log in `format` may hold. */
+export const withTypesOf = <Result>(format: number, execute: () => Result): Result =>
+  followsFormat12(format) ? execute() : withLegacyTypes(execute);
 
 /** Call when a value switches to a format. From format 7 on, a `LegacyState` is normalized after commands. */
-export const startLegacyRules = (state: ManagedState<unknown>, format: number): void => {
+export const startLegacyRules = (state: { readonly legacy: { track(): void } | undefined }, format: number): void => {
   if (hasExactSnapshots(format)) state.legacy?.track();
 };
 
@@ -58,6 +57,6 @@ export const comparedWrites = (digest: number | undefined, format = 1): number |
 
 /**
  * The formats whose rules a value follows under a protocol without log formats, before and after its upgrade. Its `newest` format adds only
- * the globals of `withFormat12Globals`.
+ * the globals of `withFormat12Globals`, and `ManagedState.hasFormat12Types`.
  */
 export const FORMATLESS = { before: EXACT_FORMAT, upgraded: TRACKED_FORMAT, newest: SCRIPT_REPLIES_FORMAT } as const;

@@ -1,6 +1,6 @@
 import { StorageError } from '../errors.js';
 import { REPLAYED_DRAFT } from './drafts/draft-encoding.js';
-import { type Entry, EntryType, NEWEST_FORMAT } from './log/entry.js';
+import { type Entry, EntryType, NEWEST_FORMAT, OLDEST_LIVE_FORMAT } from './log/entry.js';
 import { type Declaration, type InitialSnapshot, initialPartOf } from './log/initial-state-assembler.js';
 import type { LogPosition, StateMachine } from './state-machine.js';
 import { hasOwnState } from './values/wrapper-registry.js';
@@ -13,12 +13,16 @@ export interface InitialVersion {
   readonly declaration: Declaration;
 }
 
-/** Returns a lossless snapshot of a replicated value that has executed no command. Returns undefined for any other state machine. */
-export const initialSnapshotOf = (machine: StateMachine, start?: InitialVersion): InitialSnapshot | undefined => {
+/** Returns a lossless snapshot of a replicated value that has executed no command, for a log that starts in `logFormat`. Returns undefined for any other state machine. */
+export const initialSnapshotOf = (
+  machine: StateMachine,
+  logFormat = NEWEST_FORMAT,
+  start?: InitialVersion,
+): InitialSnapshot | undefined => {
   const managed = unwrapManagedState(machine);
   if (managed === undefined) return undefined;
   const { format = NEWEST_FORMAT } = managed;
-  managed.setFormat(NEWEST_FORMAT);
+  managed.setFormat(Math.max(logFormat, OLDEST_LIVE_FORMAT));
   const version = machine.versions?.inForce ?? 1;
   const migrates = start !== undefined && start.version > version && managed.isTracked;
   const isReplayed = migrates && hasOwnState(machine);
@@ -41,12 +45,12 @@ const migratedSnapshotOf = ({ versions }: StateMachine, { version, at, declarati
 };
 
 /** Calls `run` while a value that has executed no command follows the rules of `format`, in which its log is expected to start. */
-export const withInitialFormat = (machine: StateMachine, format: number, run: () => void): void => {
+export const withInitialFormat = <Result>(machine: StateMachine, format: number, run: () => Result): Result => {
   const managed = unwrapManagedState(machine);
   const previous = managed?.format ?? format;
   managed?.setFormat(format);
   try {
-    run();
+    return run();
   } finally {
     managed?.setFormat(previous);
   }

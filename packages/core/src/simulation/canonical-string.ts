@@ -1,5 +1,6 @@
 import type { StateMachine } from '../replication/state-machine.js';
 import { Entries } from '../replication/values/entries.js';
+import { isTemporal, textOfTemporal } from '../replication/values/temporal-values.js';
 import { unwrapManagedState } from '../replication/versioned-machine.js';
 
 /**
@@ -20,6 +21,7 @@ export const textOf = (value: unknown): string => {
   if (Object.is(value, -0)) return '-0';
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? String(value);
   if (value instanceof Date) return `Date ${value.getTime()}`;
+  if (isTemporal(value)) return `${value[Symbol.toStringTag]} ${textOfTemporal(value)}`;
   if (ArrayBuffer.isView(value)) return `bytes ${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join(' ')}`;
   // Format a hole in a sparse array as an empty string, so that it differs from an `undefined` element.
   if (Array.isArray(value)) return `[${Array.from(value, (item, i) => (i in value ? textOf(item) : '')).join(',')}]`;

@@ -28,7 +28,7 @@ export const appliedTwice = (): ContainerModule =>
       machine.apply = (command, at) => {
         if (isDrafting(machine)) return apply(command, at);
         restart();
-        const copyResult = withShiftedClock(() => copy.apply(plainCopy(command).copy, at));
+        const copyResult = withShiftedClock(() => copy.apply(copyOf(command), at));
         const result = apply(command, at);
         compare('answers', command, textOf(result), textOf(copyResult), REEXECUTION_PHRASE);
         compare('leaves', command, contentsOf(machine), contentsOf(copy), REEXECUTION_PHRASE);
@@ -51,4 +51,10 @@ const compare = (verb: string, command: unknown, one: string, two: string, where
   while (one[at] === two[at]) at++;
   const [mine, other] = [one, two].map((text) => oneLine(text.slice(Math.max(0, at - 20), at + MAX_SHOWN_CHARACTERS)));
   throw new Error(`the command ${oneLine(textOf(command).slice(0, MAX_SHOWN_CHARACTERS))} ${verb} ${mine}, and ${other} ${where}`);
+};
+
+/** The command of a custom codec may be an instance, whose data is copied. */
+const copyOf = (command: unknown): unknown => {
+  const { copy, lost } = plainCopy(command);
+  return lost === undefined ? copy : plainCopy(command, { legacy: 'state' }).copy;
 };

@@ -9,7 +9,7 @@ import { Entries } from '../replication/values/entries.js';
 import type { ProgramInitial } from '../replication/values/initial-fields.js';
 import { checkInitialValue } from '../replication/values/initial-value.js';
 import type { DeepMutable } from '../replication/values/read-only-types.js';
-import { VALUE_CODECS, withKeys } from '../replication/values/value-codecs.js';
+import { NAMED_CALL_CODECS, VALUE_CODECS, withKeys } from '../replication/values/value-codecs.js';
 import { managedStateOf, type ValueMachine, valueMachine } from '../replication/values/value-machine.js';
 import type { Migration } from '../replication/version-definition.js';
 import { checkFirst, checkVersion } from '../replication/versioned-machine.js';
@@ -117,7 +117,7 @@ export function stateMachine(
     if (migration !== undefined) next?.migrate(migration.before, now as never, migration.context);
     return now;
   };
-  return partOf(next ?? 1, factory, '', create);
+  return partOf(next ?? 1, factory, create);
 }
 
 /** A compile-time marker that carries the `State` type of a state machine module. */
@@ -197,10 +197,10 @@ export const valuePart = (given: object, maker: 'state' | 'replicated'): StatePa
     throw new ConfigurationError('BAD_STATE_MACHINE', `${maker}({ … }): legacyInitial is ${typeof legacyInitial}. Pass true or false`);
   refuseAsync('state({ … }): apply', machine.apply, 'command');
   refuseAsync('state({ … }): read', query, 'read');
-  const warning =
-    next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial) : '';
-  const command = withKeys(VALUE_CODECS.command, machine, (call) => (maker === 'replicated' ? (call as readonly unknown[])[0] : undefined));
-  const codecs = { ...VALUE_CODECS, ...(machine.stateCodec === undefined && { command }), ...machine.codecs };
+  if (next === undefined && machine.stateCodec === undefined) checkInitialValue(`${maker}({ … }): initial`, machine.initial);
+  const defaults = maker === 'replicated' ? NAMED_CALL_CODECS : VALUE_CODECS;
+  const command = withKeys(defaults.command, machine, (call) => (maker === 'replicated' ? (call as readonly unknown[])[0] : undefined));
+  const codecs = { ...defaults, ...(machine.stateCodec === undefined && { command }), ...machine.codecs };
   const programInitial = next === undefined ? { version: firstVersion, value: machine.initial } : PROGRAM_INITIALS.get(next.before);
   replaceNamedImports();
   let isEntries: boolean | undefined;
@@ -219,7 +219,7 @@ export const valuePart = (given: object, maker: 'state' | 'replicated'): StatePa
     instance.query = (request) => noPromise('state({ … }): read', answer(request));
     return instance;
   };
-  const part: StatePart<unknown, unknown, unknown, unknown, unknown> = partOf(next ?? firstVersion, create, warning);
+  const part: StatePart<unknown, unknown, unknown, unknown, unknown> = partOf(next ?? firstVersion, create);
   if (programInitial !== undefined) PROGRAM_INITIALS.set(part, programInitial);
   return part;
 };
@@ -259,8 +259,8 @@ const runMigration = (
   );
 };
 
-const partWith = (chain: MachineChain, warning: string): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  const part = new StatePart<unknown, unknown, unknown, unknown, unknown>((options) => bindMachines(options, chain, warning));
+const partWith = (chain: MachineChain): StatePart<unknown, unknown, unknown, unknown, unknown> => {
+  const part = new StatePart<unknown, unknown, unknown, unknown, unknown>((options) => bindMachines(options, chain));
   MACHINE_CHAINS.set(part, chain);
   return part;
 };
@@ -269,10 +269,9 @@ const partWith = (chain: MachineChain, warning: string): StatePart<unknown, unkn
 const partOf = (
   next: (NextVersion<object, never> & Pick<MachineDefinition, 'isNewQuery'>) | number,
   factory: MachineDefinition['factory'],
-  warning = '',
   source?: MachineSource,
 ): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  if (typeof next === 'number') return partWith([{ version: next, factory, remark: warning, ...(source && { source }) }], warning);
+  if (typeof next === 'number') return partWith([{ version: next, factory, ...(source && { source }) }]);
   const { before, isNew, isNewQuery } = next;
   const earlier = MACHINE_CHAINS.get(before);
   if (earlier === undefined)
@@ -289,7 +288,7 @@ const partOf = (
     ...(isNew && { isNew: (command: unknown) => isNew(command as never) }),
     ...(isNewQuery && { isNewQuery }),
   };
-  return partWith([...earlier, definition], warning);
+  return partWith([...earlier, definition]);
 };
 
 /**

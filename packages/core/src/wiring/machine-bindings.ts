@@ -18,8 +18,6 @@ import { createTemporaryDirectory, removeDirectory } from './state-directories.j
 export interface MachineDefinition extends Pick<Version, 'version' | 'waits' | 'isNew' | 'isNewQuery'> {
   /** The factory or class that was passed to `stateMachine`. Absent for a machine defined with `state`. */
   readonly source?: MachineSource;
-  /** A warning about the definition, to log when the replica is created. */
-  readonly remark?: string;
   /**
    * Returns the function that creates this version's state machine, converting the previous version's state if given one. `instance`
    * creates an empty machine from `source`, or from one partition's factory or class if partitions share a log.
@@ -49,9 +47,9 @@ export const MACHINE_RESOLVED = Symbol.for('@synod/core/machine-resolved') as Se
 
 /**
  * Registers a group's state machine in its container: the instance that serves as the replica, and a factory for further instances that
- * hold copies of its state. `warning` is logged when the replica is created.
+ * hold copies of its state.
  */
-export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: MachineChain, warning: string): void => {
+export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: MachineChain): void => {
   const sources = chain.flatMap(({ source }) => source ?? []);
   // The program has no access to the instance of a value, so a node that is not a member needs no replica of it.
   if (sources.length === 0) bind(LOCAL_REPLICA).toConstantValue(false);
@@ -60,7 +58,6 @@ export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: Machin
   bind(STATE_MACHINE)
     .toDynamicValue((context) => {
       const owner = ownerOf(context, chain);
-      if (warning !== '') owner.warn(warning);
       const instances = new MachineInstances(owner, chain.length > 1 ? { purpose: 'a version' } : {});
       first = build(chain, owner, instances);
       if (instances.directoryCount > 0) return replicaOnDisk(chain, owner, first, context.get(STORAGE, { optional: true }));

@@ -65,7 +65,7 @@ export const sharedLogPart = (owner: string, parts: readonly ContainerModule[], 
     };
   }) as readonly MachineDefinition[] as MachineChain;
   return new ContainerModule((options) => {
-    bindMachines(options, shared, first.at(-1)?.remark ?? '');
+    bindMachines(options, shared);
     options.bind(PARTITION).toDynamicValue(() => currentPartition);
     options.onActivation(PROTOCOL, (_context, protocol) => {
       // Partitions can share only a totally ordered log. Exactly the protocols with such a log can stream their state, so `givesState`

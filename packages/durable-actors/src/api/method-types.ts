@@ -1,4 +1,5 @@
 import type { RefusedError } from '@synod/core';
+import type { CallHint, IfHint } from '@synod/core/internal';
 import type { Observable } from 'rxjs';
 
 type Method = (...args: never[]) => void;
@@ -16,6 +17,9 @@ export type ResultOf<Function> = Function extends (...args: never[]) => infer Re
     : Awaited<Result>
   : never;
 
+/** When intersected with the parameters of a method, rejects each call of it unless they and `Result` may be data. */
+type OnlyData<Function, Result> = IfHint<Function, CallHint<ArgumentsOf<Function>[number], Result>>;
+
 /** An actor's methods as one-way messages. */
 export type Sender<Actor> = {
   readonly [Name in keyof Actor as Actor[Name] extends Method ? Name : never]: (...args: ArgumentsOf<Actor[Name]>) => void;
@@ -27,7 +31,7 @@ export type Sender<Actor> = {
  */
 export type ActorStub<Actor> = {
   readonly [Name in keyof Actor as Actor[Name] extends Method ? Name : never]: (
-    ...args: ArgumentsOf<Actor[Name]>
+    ...args: OnlyData<Actor[Name], ResultOf<Actor[Name]>> & ArgumentsOf<Actor[Name]>
   ) => Promise<ResultOf<Actor[Name]>>;
 };
 

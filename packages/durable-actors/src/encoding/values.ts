@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
 import { RefusedError } from '@synod/core';
-import { inThisRealm, losslessData } from '@synod/core/internal';
+import { inThisRealm, losslessData, problemOf, withLegacyTypes } from '@synod/core/internal';
 import { encodedSize } from './format.js';
 import { markPermanent } from './permanent-error.js';
 import { isPlainObject } from './plain-object.js';
-import { copyWithoutViews, sharesObjects } from './views.js';
+import { copyWithoutViews, sharesObjects, targetOf } from './views.js';
 
 /** A state, a result or a list of arguments. It is JSON if that preserves it, empty if undefined, or else `LOSSLESS_PREFIX` followed by base64. */
 export type EncodedValue = string;
@@ -67,18 +67,18 @@ const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown, maxBytes
   const abandoned = (bytes: number): Error => tooLargeError(subject, `more than ${bytes}`, Math.min(maxBytes, MAX_VALUE_BYTES));
   const { copy, isData, isOversized } = copyWithoutViews(value, maxWorkBytes);
   if (isOversized) throw abandoned(maxWorkBytes);
-  let bytes: Uint8Array;
   try {
-    bytes = CODECS[subject].encode(isData ? copy : value, MAX_EXPANDED_BYTES);
+    // The copy lacks what the codec must refuse.
+    return LOSSLESS_PREFIX + CODECS[subject].encode(isData ? copy : value, MAX_EXPANDED_BYTES).toBase64();
   } catch (thrown) {
     if (!(thrown instanceof RefusedError)) throw thrown;
     throw thrown.code === 'TOO_LARGE' ? abandoned(MAX_EXPANDED_BYTES) : markPermanent(thrown);
   }
-  const problem = isData ? undefined : findFunctionOrInstance(value, new Set());
-  if (problem === undefined) return LOSSLESS_PREFIX + bytes.toBase64();
-  const remedy = 'Use plain objects, arrays, Map, Set and Date';
-  throw markPermanent(new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. ${remedy}`));
 };
+
+/** Calls `encode`, which then refuses the types that a node of 0.14 cannot decode, as long as one may share the store. */
+export const withTypesOf = <Result>({ recordsClasses }: { readonly recordsClasses: boolean }, encode: () => Result): Result =>
+  recordsClasses ? encode() : withLegacyTypes(encode);
 
 /** Returns `value` with a plain object in place of each `RefusedError`, or `value` itself if it has none. `seen` ends cycles. */
 const withPlainErrors = (value: unknown, seen: Map<unknown, unknown>, depth: number): unknown => {
@@ -136,21 +136,11 @@ export const minJsonSize = (value: unknown, depth: number, maxSize = MAX_ENCODED
       if (size > maxSize) return Number.POSITIVE_INFINITY;
       size += key.length + minJsonSize(value[key], depth + 1, maxSize);
     }
-  return size;
+  return size > maxSize || isAlteredByJson(targetOf(value) ?? value) ? Number.POSITIVE_INFINITY : size;
 };
 
-/** Describes the first function or class instance in an acyclic value, with its path. The codec would silently drop their behaviour. */
-const findFunctionOrInstance = (value: unknown, seen: Set<object>): string | undefined => {
-  if (typeof value === 'function') return ' is a function';
-  if (typeof value !== 'object' || value === null || seen.has(value)) return undefined;
-  seen.add(value);
-  const local = inThisRealm(value);
-  if (local instanceof Map || local instanceof Set) return findFunctionOrInstance([...local], seen);
-  if (local instanceof Date || local instanceof ArrayBuffer || ArrayBuffer.isView(value)) return undefined;
-  if (!Array.isArray(value) && !isPlainObject(value)) return ` is an instance of ${value.constructor?.name || 'a class'}`;
-  for (const [key, item] of Object.entries(value)) {
-    const problem = findFunctionOrInstance(item, seen);
-    if (problem !== undefined) return (Array.isArray(value) ? `[${key}]` : `.${key}`) + problem;
-  }
-  return undefined;
-};
+/** JSON omits symbol keys and the properties of an array, such as the groups of a match, and calls even a hidden `toJSON`. */
+const isAlteredByJson = (object: object): boolean =>
+  problemOf(object) !== undefined ||
+  typeof (object as { toJSON?: unknown }).toJSON === 'function' ||
+  (Array.isArray(object) && Object.hasOwn(object, 'index'));

@@ -1,4 +1,4 @@
-import { convertForDeepEqual, inThisRealm } from '@synod/core/internal';
+import { convertForDeepEqual, inThisRealm, problemOf } from '@synod/core/internal';
 import { isPlainObject } from './plain-object.js';
 
 /** The key under which a view, which is a proxy for an object of a state, returns that object. */
@@ -17,8 +17,8 @@ export const setOwn = (object: object, key: PropertyKey, value: unknown): void =
 };
 
 /**
- * Copies data, so that it contains no views, and objects that it shares stay shared. `isData` is false if it has a function or a class
- * instance. These and binary data are not copied. The copy is abandoned if it `isOversized`: if its items, characters and bytes exceed `maxSize`.
+ * Copies data, so that it contains no views, and objects that it shares stay shared. `isData` is false if it has an object that cannot
+ * be stored. Class instances, binary data and objects of `Temporal` are not copied. The copy is abandoned if it `isOversized`: if its items, characters and bytes exceed `maxSize`.
  */
 export const copyWithoutViews = <Value>(
   root: Value,
@@ -30,7 +30,6 @@ export const copyWithoutViews = <Value>(
   let room = maxSize;
   const visit = (given: unknown, depth: number): unknown => {
     room -= typeof given === 'string' ? 1 + given.length : 1;
-    if (typeof given === 'function') isData = false;
     if (typeof given !== 'object' || given === null || room < 0) return given;
     const value = targetOf(given) ?? given;
     hasViews ||= value !== given;
@@ -38,6 +37,7 @@ export const copyWithoutViews = <Value>(
     // Holes do not count. Listing the keys of a long array would take much memory.
     if (Array.isArray(value) && value.length > room && value.slice(0, room + 1).filter(() => true).length > room) room = -1;
     if (room < 0) return value;
+    isData &&= problemOf(value) === undefined;
     if (Array.isArray(value) || (isPlainObject(value) && !(Symbol.iterator in value))) {
       const copy = Array.isArray(value) ? new Array(value.length) : Object.getPrototypeOf(value) === null ? Object.create(null) : {};
       // Only a record with the temporary prototype is an `Object` without a constructor.
@@ -59,7 +59,7 @@ export const copyWithoutViews = <Value>(
     else if (local instanceof ArrayBuffer || ArrayBuffer.isView(local)) {
       room -= local.byteLength;
       copies.set(value, value);
-    } else isData = false;
+    }
     return copies.get(value) ?? value;
   };
   return { copy: visit(root, 0) as Value, isData, hasViews, isOversized: room < 0 };

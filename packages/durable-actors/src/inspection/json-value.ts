@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { isTemporal } from '@synod/core/internal';
 
 /** Plain data as JSON. A value that JSON would alter is an object whose first key starts with `$`. */
 export type JsonValue = null | boolean | number | string | readonly JsonValue[] | { readonly [key: string]: JsonValue };
@@ -14,6 +15,7 @@ export const toJsonValue = (value: unknown): JsonValue => {
   if (value instanceof Map) return { $map: Array.from(value, toJsonValue) };
   if (value instanceof Set) return { $set: Array.from(value, toJsonValue) };
   if (value instanceof Date) return { $date: value.toJSON() };
+  if (isTemporal(value)) return { $temporal: String(value), type: value.constructor.name };
   if (value instanceof ArrayBuffer) return { $bytes: Buffer.from(value).toString('base64'), type: 'ArrayBuffer' };
   if (ArrayBuffer.isView(value))
     return { $bytes: Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('base64'), type: value.constructor.name };

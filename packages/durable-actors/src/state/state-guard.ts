@@ -1,5 +1,5 @@
 import { RefusedError } from '@synod/core';
-import { type BuiltInAccess, InheritedMembers } from '@synod/core/internal';
+import { type BuiltInAccess, InheritedMembers, isTemporal } from '@synod/core/internal';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type EncodingHint, minJsonSize } from '../encoding/values.js';
@@ -46,7 +46,7 @@ const refuseArrayKey = (key: PropertyKey): never => {
 };
 
 /** Throws `RefusedError` (`LOST_WRITE`) if an object has a symbol key. Libraries hide their own marks, which are no data. */
-export const checkSymbolKeys = (object: object): void => {
+const checkSymbolKeys = (object: object): void => {
   for (const key of Object.getOwnPropertySymbols(object)) if (Object.prototype.propertyIsEnumerable.call(object, key)) refuseSymbolKey(key);
 };
 
@@ -236,7 +236,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   }
 
   #createView(object: object): object {
-    if (targetOf(object) !== undefined || ArrayBuffer.isView(object) || object instanceof ArrayBuffer) return object;
+    if (targetOf(object) !== undefined || ArrayBuffer.isView(object) || object instanceof ArrayBuffer || isTemporal(object)) return object;
     if (!isBuiltIn(object)) return new Proxy(object as Data, this);
     // A proxy of a collection or date would not work with built-in functions, so the collection holds views instead.
     this.#views.set(object, object);

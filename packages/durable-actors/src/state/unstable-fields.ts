@@ -1,6 +1,7 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { isPlainObject } from '../encoding/plain-object.js';
 import type { Fields } from '../encoding/state-format.js';
+import { encodeValue } from '../encoding/values.js';
 
 /** The names that lead from a state to one of its fields, through plain objects. */
 type Path = readonly string[];
@@ -9,7 +10,8 @@ type Path = readonly string[];
 function* differencesOf(one: unknown, other: unknown, path: Path): Generator<Path> {
   if (isPlainObject(one) && isPlainObject(other) && isDeepStrictEqual(Object.keys(one), Object.keys(other)))
     for (const name of Object.keys(one)) yield* differencesOf(one[name], other[name], [...path, name]);
-  else if (!isDeepStrictEqual(one, other)) yield path;
+  // `isDeepStrictEqual` takes any two objects of one `Temporal` type for equal.
+  else if (encodeValue('state', one) !== encodeValue('state', other)) yield path;
 }
 
 /** The fields of a class's initial state that have differed between two instances, such as a timestamp or a random code. */

@@ -8,7 +8,7 @@ import type { RuntimeContext } from '../context/runtime-context.js';
 import { type ActorId, EXPIRY_MARK, TASK_MARK } from '../encoding/actor-id.js';
 import { encodedSize } from '../encoding/format.js';
 import { markPermanent } from '../encoding/permanent-error.js';
-import { encodeValue } from '../encoding/values.js';
+import { type EncodedValue, encodeValue, withTypesOf } from '../encoding/values.js';
 import type { DeliverySettings, OutgoingMessage, TurnEffects } from '../store/commands.js';
 
 interface EffectSource {
@@ -201,7 +201,7 @@ export class EffectCollector implements TurnEffectsAccess {
       if (method === undefined || this.actorClass.declares(method)) return method;
       throw badOption(`${option} is ${String(method)}. Pass the name of a method of ${this.actorClass.name}`);
     });
-    const args = encodeValue('arguments', given.context === undefined ? [] : [given.context], this.context.maxValueBytes);
+    const args = this.#encodeArguments(given.context === undefined ? [] : [given.context]);
     const callbacks = (onResult ?? onError) === undefined ? undefined : { onResult, onError, args };
     return { callbacks, maxAttempts: checkInteger('maxAttempts', given.maxAttempts, 1) };
   }
@@ -218,9 +218,13 @@ export class EffectCollector implements TurnEffectsAccess {
     });
   }
 
+  #encodeArguments(values: unknown[]): EncodedValue {
+    return withTypesOf(this.context.replica, () => encodeValue('arguments', values, this.context.maxValueBytes));
+  }
+
   #add(envelope: Envelope, method: string, values: unknown[]): void {
     const { actor, key, callbacks, maxAttempts, timeoutMs, dueAt } = envelope;
-    const args = encodeValue('arguments', values, this.context.maxValueBytes);
+    const args = this.#encodeArguments(values);
     const hasSettings = (callbacks ?? maxAttempts ?? timeoutMs) !== undefined;
     if (hasSettings) this.requireVersion2();
     const settingsBytes =

@@ -2,6 +2,7 @@ import { randomHex } from '@synod/core';
 import type { HistoryOptions, TurnHistoriesAccess } from '../api/durable-actor.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { encodedSize, maxJsonBytes } from '../encoding/format.js';
+import { withTypesOf } from '../encoding/values.js';
 import type { ActorView } from '../state/actor-view.js';
 import type { HistoryChange, HistoryRange, StoredEntry } from '../store/commands.js';
 import { decodeEntry, encodeEntry, timeOfEntry } from '../store/history-entry.js';
@@ -41,7 +42,7 @@ export class TurnHistories implements TurnHistoriesAccess {
   }
 
   append(name: string, entry: unknown, { maxEntries, maxAge }: HistoryOptions): number {
-    const stored = encodeEntry(this.now, entry, this.context.maxValueBytes);
+    const stored = withTypesOf(this.context.replica, () => encodeEntry(this.now, entry, this.context.maxValueBytes));
     this.effects.reserveEntry(encodedSize(stored) + ENTRY_OVERHEAD_BYTES);
     const draft = this.#draftOf(name);
     draft.entries.push(stored);

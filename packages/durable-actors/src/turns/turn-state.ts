@@ -7,14 +7,13 @@ import { runIsolated } from '../context/async-context.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import type { ClassRecord } from '../encoding/class-record.js';
 import { markPermanent } from '../encoding/permanent-error.js';
-import { isPlainObject } from '../encoding/plain-object.js';
 import type { Fields, StoredState } from '../encoding/state-format.js';
 import { decodeValue, isLossless } from '../encoding/values.js';
 import { copyWithoutViews } from '../encoding/views.js';
 import { changedFieldOf, collectParts, InitialStateSnapshot, withoutPartsOf } from '../state/initial-state-snapshot.js';
 import { InstanceFields, ownDataFieldsOf } from '../state/instance-fields.js';
 import { LoadedState } from '../state/loaded-state.js';
-import { checkSymbolKeys, StateGuard } from '../state/state-guard.js';
+import { StateGuard } from '../state/state-guard.js';
 import { UnstableFields } from '../state/unstable-fields.js';
 import { readOnlyTask } from './effect-collector.js';
 
@@ -79,7 +78,6 @@ export class TurnState {
     if (stored === undefined) this.#unstableFields = this.#watchUnstableFields();
     let dataFields = dataFieldsByClass.get(actorClass);
     if (dataFields === undefined) {
-      for (const { object } of collectParts(initial, undefined, [])) if (isPlainObject(object)) checkSymbolKeys(object);
       dataFieldsByClass.set(actorClass, (dataFields = ownDataFieldsOf(this.actor as unknown as Fields, () => this.#newInstance())));
     }
     const readsState = readsStateByClass.get(actorClass) ?? this.#probeConstructor();
@@ -148,10 +146,10 @@ export class TurnState {
   finish(method: string, wasAsync: boolean, hasOtherEffects: boolean): StoredState | undefined {
     const loaded = this.#loaded;
     const state = this.actorClass.getStateField(this.#current);
+    this.#guard.checkBuiltIns();
     // Encoding reads every field.
     const needsCommit = hasOtherEffects || this.#mustStoreInitialState;
     const encoded = this.#guard.isWritten || isLossless(loaded.encoded) ? loaded.encode(state, this.#guard) : loaded.encoded;
-    this.#guard.checkBuiltIns();
     this.#checkForLostWrites(state, method, wasAsync);
     this.#checkFields(state, method);
     if (!needsCommit && encoded === loaded.encoded && this.#isLoadRepeatable()) return undefined;

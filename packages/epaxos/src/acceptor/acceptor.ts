@@ -72,7 +72,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly placement: Placement,
     private readonly options: EPaxosOptions,
     isValue = false,
-    private readonly initialState: () => readonly Uint8Array[] = () => [],
+    private readonly initialState: (format: number) => readonly Uint8Array[] = () => [],
   ) {
     const { members, quorum } = placement;
     this.#durableState = recoverState(context.recovered, members.length);
@@ -244,7 +244,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#upgrade = { instance: this.#table.nextUnusedInstance(this.#self), format };
     const { skipped, states } = this.#table;
     const isNewGroup = skipped.every((count) => count === 0) && [...states.values()].every(({ command }) => command.type !== 'command');
-    this.lead({ kind: 'lead', command: { ...UPGRADE, payloads: upgradePayloads(format, isNewGroup ? this.initialState() : []) } });
+    this.lead({ kind: 'lead', command: { ...UPGRADE, payloads: upgradePayloads(format, isNewGroup ? this.initialState(format) : []) } });
   }
 
   #afterCompaction(): void {

@@ -146,7 +146,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   #proposeUpgrade(): void {
     const format = this.admission.commonFormat;
     if (format <= this.#log.format) return;
-    const initial = this.#log.history.length === 0 ? initialChunksOf(this.machine, this.options.commandBytes) : [];
+    const initial = this.#log.history.length === 0 ? initialChunksOf(this.machine, format, this.options.commandBytes) : [];
     this.request({ kind: 'request', command: upgradeFrom(upgradePayloads(format, initial)) });
   }
 

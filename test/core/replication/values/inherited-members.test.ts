@@ -159,68 +159,6 @@ test('a stored constant gets its prototype back, also if the command throws', ()
   expect([constant, constant.inner[0]].map(Object.getPrototypeOf)).toEqual([Object.prototype, Object.prototype]);
 });
 
-describe('an instance', () => {
-  class Hidden {
-    currency = 'EUR';
-    readonly #cents = 5;
-    cents(): number {
-      return this.#cents;
-    }
-  }
-  class Computed {
-    first = 'Ada';
-    get name(): string {
-      return this.first;
-    }
-  }
-  class Tags extends Map {
-    get first(): unknown {
-      return this.get(0);
-    }
-  }
-
-  test.each([
-    [new Hidden(), 'Hidden with private fields'],
-    [new (class Child extends Hidden {})(), 'Child with private fields'],
-    [new Computed(), 'Computed with the accessor "name"'],
-  ])('that would lose data is refused with its path: %o', (instance, problem) => {
-    const { run, read, echo } = open();
-    expect(() => echo({ price: instance })).toThrow(`.price is an instance of ${problem}`);
-    expect(() => run(({ list }) => void list.push(instance))).toThrow(`value.list[0] is an instance of ${problem}`);
-    expect(() => run(({ list }) => list.push(1) && { price: instance })).toThrow(`result.price is an instance of ${problem}`);
-    expect(() => read(() => [instance])).toThrow(`result[0] is an instance of ${problem}`);
-    expect(() => open({ price: instance })).toThrow(`initial.price is an instance of ${problem}`);
-    const migrating = replicated({ initial: {}, commands: {} }).next({ migrate: () => ({ price: instance }) });
-    expect(() => testValue(migrating, { logger })).toThrow(`value.price is an instance of ${problem}`);
-    expect(read(({ list }) => list)).toEqual([]);
-  });
-
-  test('with toJSON, or with nothing but public fields and methods, is kept as its data', () => {
-    class Color {
-      static #count = 0;
-      text = '#fff;';
-      describe(): string {
-        return this.#label() + Color.#count;
-      }
-      #label(): string {
-        return this.text;
-      }
-    }
-    class Serializable extends Hidden {
-      toJSON(): number {
-        return this.cents();
-      }
-    }
-    const { run, read } = open();
-    run(({ list }) => list.push(new Color(), new Serializable()));
-    expect(read(({ list }) => list)).toEqual([{ text: '#fff;' }, 5]);
-  });
-
-  test('of a subclass of Map with an accessor is refused', () => {
-    expect(() => open().run(({ list }) => void list.push(new Tags()))).toThrow('the accessor "first"');
-  });
-});
-
 test('a migration that spreads entries() is refused', () => {
   const value = replicated({ initial: entries({ a: 1 }), commands: {} }).next({ migrate: (old) => ({ ...old }) as typeof old });
   expect(() => testValue(value, { logger })).toThrow('Modify and return the entries');

@@ -9,37 +9,18 @@ class Shop {
   }
 }
 
-test.each([
+test.each<[object, string]>([
   [{ f: () => 1 }, 'initial.f is a function'],
   [{ later: Promise.resolve(1) }, 'initial.later is a Promise'],
   [{ all: [{ like: /x/ }] }, 'initial.all[0].like is a RegExp'],
+  [new Shop(), 'initial is an instance of Shop'],
+  [{ cart: Object.defineProperty({}, 'count', { get: () => 1, enumerable: true }) }, 'initial.cart.count is a getter'],
   [new Map([['why', new Error('x')]]), 'initial.get("why") is an Error'],
 ])('an initial value that is not plain data is refused with its path: $1', (initial, found) => {
   const refused = (maker: string) =>
     expect.objectContaining({ code: 'BAD_STATE_MACHINE', message: expect.stringContaining(`${maker}({ … }): ${found}`) });
   expect(() => replicated({ initial, commands: {}, reads: {} })).toThrow(refused('replicated'));
   expect(() => state({ initial, apply: () => 1, read: () => 1 })).toThrow(refused('state'));
-});
-
-test('a warning names the methods that the initial value loses', () => {
-  const cluster = new VirtualCluster();
-  const commands = { sell: (shop: Shop) => ++shop.sold };
-  cluster.start('a', { parts: [replicated({ name: 'shop', initial: new Shop(), commands, reads: { sold: (shop) => shop.sold } })] });
-  expect(cluster.log).toEqual([
-    expect.stringContaining('group shop: replicated({ … }): initial is an instance of Shop; commands see only its data, without sell'),
-  ]);
-});
-
-test('the operator is warned of a getter in the initial value', () => {
-  const cluster = new VirtualCluster();
-  const cart = {
-    prices: [1],
-    get count() {
-      return this.prices.length;
-    },
-  };
-  cluster.start('a', { parts: [replicated({ initial: { cart }, commands: {}, reads: {} })] });
-  expect(cluster.log).toEqual([expect.stringContaining('initial.cart.count is a getter')]);
 });
 
 test('an initial value with every supported type causes no warning', () => {

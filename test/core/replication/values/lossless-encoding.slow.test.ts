@@ -66,7 +66,7 @@ test('plainCopy copies shared objects, instances and non-data as the recursive c
       fc.anything({ values: [fc.constantFrom<unknown>(...values), data], withMap: true, withSet: true, maxKeys: 3 }),
       fc.boolean(),
       (value, unshares) => {
-        const [now, before] = [plainCopy(value, { unshares }), deepCopy(value, unshares ? 'own' : 'as it is')];
+        const [now, before] = [plainCopy(value, { unshares, legacy: 'state' }), deepCopy(value, unshares ? 'own' : 'as it is')];
         expect([encodeData(now.copy), now.lost?.found]).toEqual([encodeData(before.copy), before.lost?.found]);
         expect(now.instance).toBe(before.instance);
       },

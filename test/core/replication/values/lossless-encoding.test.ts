@@ -44,9 +44,12 @@ class Order {
   }
 }
 
-test('an instance of a class is stored as its data, or as the result of its toJSON', () => {
+test('below log format 12, an instance of a class is stored as its data, or as the result of its toJSON', () => {
   const order = new Order(['x']);
-  const { copy, instance, lost } = plainCopy<{ order: object; at: unknown }>({ order, at: new URL('http://127.0.0.1/') });
+  const { copy, instance, lost } = plainCopy<{ order: object; at: unknown }>(
+    { order, at: new URL('http://127.0.0.1/') },
+    { legacy: 'state' },
+  );
   expect(lost).toBeUndefined();
   expect(instance).toBe(order);
   expect(Object.getPrototypeOf(copy.order)).toBe(Object.prototype);
@@ -69,7 +72,7 @@ test('a getter is stored as its value, and the copy of a frozen object is mutabl
 test.each([
   [{ users: [{ greet: () => 1 }] }, '.users[0].greet is a function'],
   [{ 'odd name': new Map([['a', Symbol('x')]]) }, '["odd name"].get("a") is a symbol'],
-  [{ done: Promise.resolve() }, '.done is a Promise'],
+  [{ done: Promise.resolve() }, '.done is a Promise that was not awaited'],
   [{ why: new Error('x') }, '.why is an Error'],
   [{ like: /x/ }, '.like is a RegExp'],
 ])('a value that is not plain data is named: $1', (value, found) => {

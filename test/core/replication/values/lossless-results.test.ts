@@ -61,22 +61,23 @@ const OPTIONS = {
       value.kept[name] = DATA[name];
       return value.kept[name];
     },
-    tellNoData: (value: Value, name: keyof typeof NO_DATA) => {
+    tellNoData: (value: Value, name: keyof typeof NO_DATA): unknown => {
       value.count++;
       return NO_DATA[name][0];
     },
     count: (value: Value) => ++value.count,
-    item: () => ({ item: new Item(), next: () => 1 }),
+    item: (): unknown => ({ item: new Item(), next: () => 1 }),
     join: (value: Value, name: string) => ((value.kept.all ??= new Set()) as Set<string>).add(name),
   },
   reads: {
     kept: (value: Value, name: string) => value.kept[name],
-    noData: (_: unknown, name: keyof typeof NO_DATA) => NO_DATA[name][0],
+    noData: (_: unknown, name: keyof typeof NO_DATA): unknown => NO_DATA[name][0],
     total: (value: Value) => value.count,
   },
 };
 
 const answering = () => replicated(OPTIONS);
+const inFormat11 = () => replicated({ ...OPTIONS, protocol: multiPaxos({ format: 11 }) });
 
 const deployed = (part: Pick<ReturnType<typeof answering>, 'group'> & Part = answering()) => {
   const cluster = new VirtualCluster({ parts: [part] }).startAll();
@@ -125,8 +126,8 @@ test('a result that is part of the value shows the value as that command left it
   expect(submit(['join', 'ada'], ['join', 'bob'], ['count'])).toEqual([new Set(['ada']), new Set(['ada', 'bob']), 1]);
 });
 
-test('a result that is not plain data is withheld with its path, although the command was executed', () => {
-  const { submit, query, cluster } = deployed();
+test('in log format 11, a result that is not plain data is withheld with its path, although the command was executed', () => {
+  const { submit, query, cluster } = deployed(inFormat11());
   const entries = Object.entries(NO_DATA);
   const answers = submit(...entries.map(([name]): [string, unknown] => ['tellNoData', name]), ['count']);
   expect(answers.pop()).toBe(entries.length + 1);
@@ -142,15 +143,15 @@ test('a result that is not plain data is withheld with its path, although the co
   expect(cluster.log.filter((line) => line.includes('threw'))).toEqual([]);
 });
 
-test('a class instance in a result arrives as its data, and functions beside data are omitted', () => {
-  const { submit } = deployed();
+test('in log format 11, a class instance in a result arrives as its data, and functions beside data are omitted', () => {
+  const { submit } = deployed(inFormat11());
   expect(submit(['item'])).toStrictEqual([{ item: { price: 5 } }]);
 });
 
 test('the change feed has lossless results', async () => {
   const { submit, changes } = deployed();
   submit(['tell', 'map'], ['tellNoData', 'error'], ['count'], ['tell', 'large']);
-  expect(await changes()).toStrictEqual([DATA.map, undefined, 3, DATA.large]);
+  expect(await changes()).toStrictEqual([DATA.map, 2, DATA.large]);
 });
 
 test('releases without lossless results can still decode the outcomes', () => {

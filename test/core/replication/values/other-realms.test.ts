@@ -11,13 +11,15 @@ test.each([
   'new Date(5)',
   'new Map([["at", new Date(7)]])',
   'new Set([3])',
+  'Float16Array.of(1.5, 2.5).subarray(1)',
+  'new Temporal.PlainDate(2027, 3, 1)',
   'Uint8Array.of(1, 2, 3).subarray(1)',
   'Float64Array.of(1.5, 2.5).subarray(1)',
   'Uint8Array.of(4, 5).buffer',
   'new DataView(Uint8Array.of(4, 5).buffer, 1)',
 ])('%s of another realm is encoded and stored like that of this realm', (source) => {
   const [foreign, local] = [runInNewContext, runInThisContext].map((run) => run(`({ part: ${source} })`));
-  const codecs = [argumentCodec('command'), losslessData('value'), ...(local.part instanceof Set ? [] : [plainData('command')])];
+  const codecs = [argumentCodec('command'), losslessData('value'), ...(/Set|Float16|Temporal/.test(source) ? [] : [plainData('command')])];
   for (const { encode, decode } of codecs) expect(decode(encode(foreign))).toStrictEqual(decode(encode(local)));
   const storedFrom = (data: unknown): unknown => {
     const commands = { store: (value: { parts: unknown[] }, given: unknown) => void value.parts.push(given, data) };

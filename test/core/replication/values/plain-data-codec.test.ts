@@ -13,11 +13,6 @@ class Deposit {
     return this.amount > 100;
   }
 }
-class Tick {
-  isTick(): boolean {
-    return true;
-  }
-}
 
 const itself: { inner?: object } = {};
 itself.inner = itself;
@@ -34,13 +29,18 @@ test.each([
     'command.seats is a Map with keys that are not strings (send an array of keys and values instead)',
   ],
   [{ tags: new Set(['vip']) }, 'command.tags is a Set (send an array instead), which cannot be sent'],
-  [{ vectors: [new Float16Array(1)] }, 'command.vectors[0] is a Float16Array (convert it'],
-  [{ like: /a/ }, 'command.like is a RegExp (send its text instead)'],
-  [[new TypeError('x')], 'command[0] is an Error (send its message instead)'],
-  [{ deposit: new Deposit((2n ** 64n) as never) }, 'command.deposit.amount is a bigint of more than 64 bits'],
+  [{ vectors: [new Float16Array(1)] }, 'command.vectors[0] is a Float16Array (only values and durable actors take it'],
+  [{ like: /a/ }, 'command.like is a RegExp'],
+  [[new TypeError('x')], 'command[0] is an Error'],
+  [{ amount: 2n ** 64n }, 'command.amount is a bigint of more than 64 bits'],
+  [{ deposit: new Deposit(5) }, 'command.deposit is an instance of Deposit'],
+  [{ amount: 5, done: () => 1 }, 'command.done is a function'],
+  [{ url: new URL('http://a/b') }, 'command.url is a URL'],
+  [{ at: new Temporal.Instant(0n) }, 'command.at is a Temporal.Instant (only values and durable actors take it'],
+  [{ found: /a/.exec('a') }, 'command.found has the key index'],
   [{ words: JSON.parse('{"__proto__": 1}') }, 'command.words has the key "__proto__" (send an array of keys and values instead)'],
-  [{ count: Object(5) }, 'command.count is a Number that was made with "new" (send the number itself instead)'],
-  [{ file: new Blob(['x']) }, 'command.file is a Blob (send its contents instead)'],
+  [{ count: Object(5) }, 'command.count is a Number'],
+  [{ file: new Blob(['x']) }, 'command.file is a Blob'],
   [[new URLSearchParams('page=2')], 'command[0] is a URLSearchParams'],
   [[new Headers({ accept: 'text/plain' })], 'command[0] is a Headers'],
   [[new Map([['a', 1]]).keys()], 'command[0] is a Map Iterator'],
@@ -53,25 +53,9 @@ test.each([
   expect(() => encode(command)).toThrow(RefusedError);
 });
 
-test('encodable data is accepted, including class instances and objects that also have functions', () => {
-  const arrives = (value: unknown) => decode(encode(value));
-  expect(arrives(new Deposit(5))).toMatchObject({ amount: 5 });
-  expect(arrives({ amount: 5, next: { done: () => 1, by: 'a' } })).toEqual({ amount: 5, next: { by: 'a' } });
-  expect(arrives([new Tick(), {}, [], null, undefined, -1n, 2n ** 64n - 1n, Object.create(null)])).toEqual([
-    {},
-    {},
-    [],
-    null,
-    undefined,
-    -1n,
-    2n ** 64n - 1n,
-    {},
-  ]);
-  expect(arrives({ at: new Date(5), url: new URL('http://a/b') })).toEqual({
-    at: new Date(5),
-    url: 'http://a/b',
-  });
-  expect(arrives(Object.create({ inherited: () => 1 }))).toEqual({});
+test('encodable data is accepted', () => {
+  const data = [{}, [], null, undefined, -1n, 2n ** 64n - 1n, Object.create(null), new Date(5)];
+  expect(decode(encode(data))).toEqual(data);
 });
 
 test('a node refuses functions in commands, queries, and the arguments and values of registers', async () => {

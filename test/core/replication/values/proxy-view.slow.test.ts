@@ -108,7 +108,7 @@ test.each<[(value: Value) => unknown, string]>([
   [(v) => v.set.add(Symbol('s')), 'value.set[…] is a symbol'],
   [(v) => (v.all.c = [new Blob([])]), 'value.all.c[0] is a Blob'],
   [(v) => (v.all.c = v.map.keys()), 'value.all.c is an Iterator'],
-  [(v) => (v.all.c = entries()), 'value.all.c is an iterable object'],
+  [(v) => (v.all.c = entries()), 'value.all.c is an instance of Entries'],
   [(v) => (v.all.c = Object.defineProperty({}, 'total', { get: () => 1, enumerable: true })), 'value.all.c.total is a getter'],
   [(v) => Object.defineProperty(v.all, 'total', { get: () => 1 }), 'a getter or setter, total'],
   [(v) => Object.assign(v.list, { name: 1 }), 'an array with the property "name"'],

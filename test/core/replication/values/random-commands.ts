@@ -19,6 +19,7 @@ export const describeData = (data: unknown, numbers = new Map<object, number>())
   if (numbers.has(data)) return `#${numbers.get(data)}`;
   numbers.set(data, numbers.size);
   if (data instanceof Date) return `Date ${data.getTime()}`;
+  if (data instanceof Temporal.Instant) return `Instant ${data}`;
   if (isBinary(data)) return `${data.constructor.name} ${bytesOf(data).toHex()}`;
   const isCollection = data instanceof Map || data instanceof Set;
   const entries = isCollection ? [...data.entries()] : Object.entries(data);
@@ -119,13 +120,20 @@ class RandomCommand {
       () => new Set(items),
       () => new Date(this.#pick([0, 5, Number.NaN])),
       () => new (this.#pick<new (length: number) => object>([Uint8Array, Float64Array, BigInt64Array, ArrayBuffer]))(this.#below(50)),
-      () => this.#pick([Buffer.alloc(3), new DataView(new ArrayBuffer(41))]),
+      () =>
+        this.#pick([
+          Buffer.alloc(3),
+          new DataView(new ArrayBuffer(41)),
+          Float16Array.of(0.5),
+          new Temporal.Instant(BigInt(this.#below(3))),
+        ]),
     );
     this.#hold(part);
     return part;
   }
 
   #change(part: object): void {
+    if (part instanceof Temporal.Instant) return;
     if (part instanceof Date) part.setTime(this.#pick([this.#below(1e9), Number.NaN]));
     else if (isBinary(part)) for (let count = 3; count > 0; count--) bytesOf(part)[this.#below(part.byteLength + 1)] = this.#below(256);
     else if (part instanceof Map || part instanceof Set) this.#changeCollection(part);

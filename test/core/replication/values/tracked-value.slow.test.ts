@@ -8,7 +8,7 @@ import { SnapshotReader } from '../../../../packages/core/src/replication/values
 import { TrackedValue } from '../../../../packages/core/src/replication/values/tracked-value.js';
 import { unwrapManagedState } from '../../../../packages/core/src/replication/versioned-machine.js';
 import { CURRENT } from '../../../support/current-release.js';
-import { anyCommand, anyKinds, type Command, dump, execute, initialOf } from '../../../support/random-programs.js';
+import { anyCommand, anyKinds, type Command, dump, execute, initialOf, withoutInstances } from '../../../support/random-programs.js';
 import { LogBuilder, ReplicaDriver } from '../../../support/replica-driver.js';
 import { byTier, FIRST_SEED } from '../../../support/tier.js';
 
@@ -62,7 +62,7 @@ const resultsIn = (bytes: Uint8Array | undefined): unknown[] => {
 };
 
 const slot = fc.record({
-  commands: fc.array(anyCommand, { minLength: 1, maxLength: 4 }),
+  commands: fc.array(anyCommand.map(withoutInstances), { minLength: 1, maxLength: 4 }),
   restarts: fc.boolean(),
   /** A read that changes the value, at one replica only. */
   read: fc.option(anyCommand, { freq: 2 }),

@@ -2,15 +2,18 @@ import { group, msgpack, multiPaxos, RefusedError, state } from '@synod/core';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readResults } from '../../../../packages/core/src/replication/log/batch-encoding.js';
+import { encodeThrown } from '../../../../packages/core/src/replication/thrown-errors.js';
 import { encodeData } from '../../../../packages/core/src/replication/values/compatible-data-encoding.js';
+import { withLegacyTypes } from '../../../../packages/core/src/replication/values/legacy-types.js';
 import { exactOutcome } from '../../../../packages/core/src/replication/values/lossless-results.js';
 import { plainData } from '../../../../packages/core/src/replication/values/plain-data-codec.js';
-import { withTruncatedViews } from '../../../../packages/core/src/replication/values/typed-array-msgpack-extension.js';
 import { losslessData, VALUE_CODECS } from '../../../../packages/core/src/replication/values/value-codecs.js';
 import { CURRENT } from '../../../support/current-release.js';
+import { VIEW_CLASSES } from '../../../support/data-samples.js';
 import { LogBuilder, ReplicaDriver } from '../../../support/replica-driver.js';
 import { FIRST_SEED } from '../../../support/tier.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
+import { DraftedState } from './drafted-state.js';
 
 const points = () =>
   group(
@@ -33,17 +36,11 @@ test('a Float64Array in a command arrives unchanged', () => {
   expect(cluster.outcome(client.submit$({ at: new Float64Array([1.5, 2.5]) }))).toEqual([1.5, 2.5]);
 });
 
-/** Every class of typed arrays that the running Node.js has. */
-const VIEWS = Object.values(Object.getOwnPropertyDescriptors(globalThis))
-  .map(({ value }) => value as new (buffer: ArrayBuffer) => ArrayBufferView)
-  .filter((value) => typeof value === 'function' && Object.getPrototypeOf(value) === Object.getPrototypeOf(Uint8Array))
-  .concat(DataView);
-
 const SECRET = 0xa5;
 
 /** Views whose own bytes all differ from `SECRET`, as do the low bytes of their elements. */
 const anyView = fc
-  .tuple(fc.constantFrom(...VIEWS), fc.integer({ min: 1, max: 6 }), fc.constantFrom('class', 'subclass', 'disguise'))
+  .tuple(fc.constantFrom(...VIEW_CLASSES), fc.integer({ min: 1, max: 6 }), fc.constantFrom('class', 'subclass', 'disguise'))
   .map(([View, words, form]) => {
     const view = new (form === 'subclass' ? class extends View {} : View)(new Uint8Array(8 * words).fill(1).buffer);
     return form === 'disguise' && View !== DataView && !View.name.startsWith('Big')
@@ -55,7 +52,7 @@ const anyData = fc.letrec((tie) => ({
   data: fc.oneof(
     { maxDepth: 2 },
     anyView,
-    fc.constantFrom(1, 'a', new Date(0), new ArrayBuffer(3)),
+    fc.constantFrom(1, 'a', '\ud800', new Date(0), new ArrayBuffer(3), new Temporal.Instant(1n), new Temporal.Duration(1)),
     fc.array(tie('data'), { maxLength: 2 }),
     tie('data').map((part) => new Map([['a', part]])),
     tie('data').map((part) => ({ toJSON: () => part })),
@@ -69,7 +66,17 @@ const ENCODERS: Record<string, (data: unknown) => readonly (Uint8Array | undefin
   'a command of a value': (data) => [VALUE_CODECS.command.encode(data)],
   'the state of an actor': (data) => [losslessData('data').encode(data)],
   'a result': (data) => Object.values(exactOutcome(data, () => '', '')).filter((field) => field instanceof Uint8Array),
-  'log format 11': (data) => withTruncatedViews(() => encodeData(data)),
+  'a result of a value': (data) => Object.values(exactOutcome(data, () => '', '', 'value')).filter((field) => field instanceof Uint8Array),
+  'a thrown error': (data) => [encodeThrown('', { name: 'E', data })],
+  'the writes of a draft and a snapshot': (data) => {
+    const value = new DraftedState<{ data?: unknown }>({});
+    // All drafts start in one buffer.
+    value.draft((state) => void (state.data = new Uint8Array(1 << 12).fill(SECRET)));
+    const { writes } = value.draft((state) => void (state.data = data));
+    value.apply(writes);
+    return [writes, ...(value.state.contents() ?? [])];
+  },
+  'log format 11': (data) => withLegacyTypes(() => encodeData(data)),
 };
 
 test.each(Object.entries(ENCODERS))('the encoder for %s emits no byte of an earlier call', async (_, encode) => {
@@ -85,11 +92,10 @@ test.each(Object.entries(ENCODERS))('the encoder for %s emits no byte of an earl
   await fc.assert(property, { seed: FIRST_SEED, numRuns: 100 });
 });
 
-test.each(VIEWS.map((View) => [View.name, View] as const))('%s comes back unchanged, or is refused', (_, View) => {
+test.each(VIEW_CLASSES.map((View) => [View.name, View] as const))('%s comes back unchanged', (_, View) => {
   const { encode, decode } = VALUE_CODECS.command;
   const view = new View(Uint8Array.from({ length: 16 }, (_, i) => i).buffer);
-  if (View.name === 'Float16Array') expect(() => encode({ view })).toThrow('command.view is a Float16Array');
-  else expect(decode(encode({ view }))).toStrictEqual({ view });
+  expect(decode(encode({ view }))).toStrictEqual({ view });
 });
 
 describe('a Float16Array that a command creates', () => {
@@ -100,16 +106,7 @@ describe('a Float16Array that a command creates', () => {
       read: (value, query: 'numbers' | 'all') => (query === 'all' ? value : value.vector && [...value.vector]),
     });
 
-  test('is refused as its result, and the command has no effect', async () => {
-    const handle = group('vectors', multiPaxos(), vectors());
-    const cluster = new VirtualCluster({ parts: [handle] }).startAll();
-    const client = cluster.node('a').of(handle);
-    const refusal = { code: 'NOT_PLAIN_DATA', message: expect.stringContaining('result.vector is a Float16Array') };
-    await expect(cluster.settle(client.submit(1.5))).rejects.toMatchObject(refusal);
-    expect(await cluster.settle(client.query('numbers'))).toBeUndefined();
-  });
-
-  test('is stored, and truncated in a result of log format 11, and a read of it fails', () => {
+  test('is stored in log format 11, truncated in its result, and a read of it fails', () => {
     const [driver, log] = [new ReplicaDriver(CURRENT, vectors()), new LogBuilder(CURRENT)];
     for (const entry of [log.barrier(11), log.open()]) driver.execute(entry);
     const results = readResults(driver.execute(log.batch([1.5])).results as Uint8Array);

@@ -57,6 +57,11 @@ test.each([6, 7, NEWEST_FORMAT])('format %i: the trial refuses a migration that 
   for (const part of [second, third])
     expect(() => started(part, format).driver.replica.tryNewestVersion()).toThrow('value.names is an Array Iterator');
 
+  if (format === NEWEST_FORMAT) {
+    const { driver, log } = started(third, format);
+    expect(() => driver.execute(log.barrier(format, 2))).toThrow('value.names is an Array Iterator');
+    return;
+  }
   // A log that has the switch already must still replay, and a later migration is judged by itself.
   const { driver, log, warnings } = started(third, format);
   expect(warnings).toEqual([]);

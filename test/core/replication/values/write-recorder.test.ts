@@ -156,18 +156,11 @@ describe('no write escapes the tracking', () => {
     expect(outcomes[1]).toEqual(failure('kept from an earlier call'));
   });
 
-  test('a toJSON method or a getter of a result that writes fails its command', () => {
-    class Meddler {
-      constructor(private readonly list: unknown[]) {}
-      toJSON(): unknown {
-        return this.list.shift();
-      }
-    }
-    const { outcomes, follower } = replicate(
-      ({ list }) => (list as unknown[]).push(new Meddler(list)),
-      (state) => Object.defineProperty({}, 'a', { enumerable: true, get: () => (state.other = {}) }),
+  test('a getter of a result that writes fails its command', () => {
+    const { outcomes, follower } = replicate((state) =>
+      Object.defineProperty({}, 'a', { enumerable: true, get: () => (state.other = {}) }),
     );
-    expect(outcomes).toEqual([failure('toJSON method changed'), failure('toJSON method changed')]);
+    expect(outcomes).toEqual([failure('a getter changed')]);
     expect(follower.bytes).toBe(INITIAL);
   });
 
@@ -192,33 +185,6 @@ test('parts look like ordinary objects to other code', () => {
     ];
   };
   expect(replicate(describeParts).outcomes).toEqual([describeParts(everyKindOfPart())]);
-});
-
-test('a key that toJSON turns into an existing key overwrites it', () => {
-  const { follower } = replicate(
-    ({ map }) => map.set(new URL('b:'), 1).set('c', 2).set(new URL('b:'), 3).size,
-    ({ map }) => map.set(new URL('b:'), 4).size,
-  );
-  expect([...follower.state.value.map].slice(1)).toEqual([
-    ['b:', 4],
-    ['c', 2],
-  ]);
-});
-
-test('an instance whose toJSON returns a part that the command has reached later stores that part', () => {
-  class Reference {
-    target: unknown;
-    toJSON(): unknown {
-      return this.target;
-    }
-  }
-  const { follower } = replicate((state) => {
-    const [first, second] = [new Reference(), new Reference()];
-    state.other = first;
-    (state.list as unknown[]).unshift(second);
-    [first.target, second.target] = [state.record, state.date];
-  });
-  expect(follower.read(({ other, record, list, date }) => [other === record, (list[0] as unknown) === date])).toEqual([true, true]);
 });
 
 test('a push beyond the max length of an array fails its own command', () => {

@@ -2,6 +2,7 @@ import { describeValue, MAX_DESCRIBED_VALUES, nameIn, shortened } from '../descr
 import { isObject } from '../values/owned-object.js';
 import { kindOf } from '../values/plain-data.js';
 import { childrenOf, hasKeys, type PathStep, stepToKey } from '../values/property-paths.js';
+import { isTemporal, type TemporalValue, textOfTemporal } from '../values/temporal-values.js';
 
 /** The first difference between two values: its path, and a human-readable description of each value there. */
 export interface Difference {
@@ -50,6 +51,7 @@ class DeepComparison {
     if (Object.is(one, other)) return undefined;
     if (!isObject(one) || !isObject(other) || kindOf(one) !== kindOf(other)) return differenceAt(path, one, other);
     if (one instanceof Date) return Object.is(one.getTime(), (other as Date).getTime()) ? undefined : differenceAt(path, one, other);
+    if (isTemporal(one)) return textOfTemporal(one) === textOfTemporal(other as TemporalValue) ? undefined : differenceAt(path, one, other);
     if (this.#checkAndMarkVisited(one, other)) return undefined;
     if (ArrayBuffer.isView(one) || one instanceof ArrayBuffer) return this.#compareParts(itemsOf(one), itemsOf(other), path);
     if (one instanceof Set) return this.#compareSets(one, other as ReadonlySet<unknown>, path);

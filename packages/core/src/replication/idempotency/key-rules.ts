@@ -1,5 +1,6 @@
 import { RefusedError } from '../../errors.js';
 import { kindOf } from '../values/plain-data.js';
+import { isTemporal, textOfTemporal } from '../values/temporal-values.js';
 
 // The rules that the idempotency keys of values and of durable actors share.
 
@@ -64,6 +65,7 @@ export const canonicalText = (root: unknown, textOfBytes: (bytes: Uint8Array) =>
     const kind = kindOf(value);
     if (kind === 'Map' || kind === 'Set') return `${kind}(${unordered(value as Iterable<unknown>)})`;
     if (kind === 'Date') return `Date(${(value as Date).getTime()})`;
+    if (isTemporal(value)) return `${kind}(${textOfTemporal(value)})`;
     const view = kind.endsWith('ArrayBuffer') ? new DataView(value as ArrayBuffer) : value;
     if (!ArrayBuffer.isView(view)) return `{${unordered(Object.entries(value))}}`;
     return `[object ${kind}](${textOfBytes(new Uint8Array(view.buffer, view.byteOffset, view.byteLength))})`;

@@ -2,11 +2,11 @@ import { digestBytes, extendDigest } from '../../encoding/digest.js';
 import { msgpack } from '../codec.js';
 import { decodeData, encodeData } from '../values/compatible-data-encoding.js';
 import type { LegacyState } from '../values/legacy-state.js';
+import { withLegacyTypes } from '../values/legacy-types.js';
 import { isOrdinary, treeOf } from '../values/lossless-encoding.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import { NotPlainError } from '../values/plain-data.js';
 import { pathTo } from '../values/property-paths.js';
-import { withTruncatedViews } from '../values/typed-array-msgpack-extension.js';
 import { type CopyResult, deepCopy, droppedValueMessage, type SharingPolicy } from './deep-copy.js';
 import { QueryRunner } from './query-runner.js';
 import type { ReadonlyProxy } from './readonly-proxy.js';
@@ -110,7 +110,7 @@ export class DataState<State> implements LegacyState<State> {
   }
 
   snapshot(): Iterable<Uint8Array> {
-    return withTruncatedViews(() => encodeData(this.#value));
+    return withLegacyTypes(() => encodeData(this.#value));
   }
 
   restore([portable, exact]: Iterable<Uint8Array>): void {
@@ -125,7 +125,7 @@ export class DataState<State> implements LegacyState<State> {
 
   digest(): string | undefined {
     if (!this.#hasDigest) return undefined;
-    const bytes = withTruncatedViews(() => this.#encodeForDigest());
+    const bytes = withLegacyTypes(() => this.#encodeForDigest());
     this.#hasDigest = bytes !== undefined && bytes.length <= MAX_DIGESTED_BYTES;
     return this.#hasDigest ? extendDigest(0, digestBytes(bytes as Uint8Array)).toString(16) : undefined;
   }

@@ -1,8 +1,8 @@
 import type { Entries } from '../values/entries.js';
 import type { LegacyState } from '../values/legacy-state.js';
+import { withLegacyTypes } from '../values/legacy-types.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import type { NotPlainError } from '../values/plain-data.js';
-import { withTruncatedViews } from '../values/typed-array-msgpack-extension.js';
 import { deepCopy, droppedValueMessage } from './deep-copy.js';
 import { EntriesView } from './entries-view.js';
 import { NormalizedEntries } from './normalized-entries.js';
@@ -21,7 +21,7 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
     initial: Entries<Value>,
     private readonly warnOnce: WarnOnce,
   ) {
-    this.#value = read(withTruncatedViews(() => initial.pieces()));
+    this.#value = read(withLegacyTypes(() => initial.pieces()));
     this.#queryRunner = new QueryRunner(warnOnce);
   }
 

@@ -12,7 +12,7 @@ import type { ExecutionRules, MachineCall } from '../machine-call.js';
 import type { CopyInterval } from '../rollback-log.js';
 import { indexesThatFit } from '../select-by-size.js';
 import type { LogPosition } from '../state-machine.js';
-import { exactOutcome, isPreservedByCodec } from '../values/lossless-results.js';
+import { exactOutcome, isPreservedByCodec, type ResultRules } from '../values/lossless-results.js';
 import type { ManagedState, SlotTransaction } from '../values/managed-state.js';
 import { isNotPlain } from '../values/plain-data.js';
 import { hasOwnState } from '../values/wrapper-registry.js';
@@ -86,7 +86,7 @@ export class LegacyExecutor implements Executor {
     const query = codecs.query.decode(bytes);
     const answer = machine.query(query);
     if (this.#rules !== 'exact' || isPreservedByCodec(codecs.answer, answer)) return { ok: true, bytes: codecs.answer.encode(answer) };
-    return exactOutcome(answer, () => 'the query', 'Nothing happened', this.#onlyExactResults);
+    return exactOutcome(answer, () => 'the query', 'Nothing happened', this.#resultRules);
   }
 
   snapshot(): { readonly chunks: Iterable<Uint8Array>; readonly since?: Uint8Array } {
@@ -190,8 +190,8 @@ export class LegacyExecutor implements Executor {
    * True if results are sent only in their lossless encoding, without the lossy MessagePack copy for older releases. This holds for
    * replicated values from log format 8 on.
    */
-  get #onlyExactResults(): boolean {
-    return this.format >= TRACKED_FORMAT && unwrapManagedState(this.parts.machine) !== undefined;
+  get #resultRules(): ResultRules {
+    return this.format >= TRACKED_FORMAT && unwrapManagedState(this.parts.machine) !== undefined ? 'legacy value' : 'custom';
   }
 
   /**
@@ -216,7 +216,7 @@ export class LegacyExecutor implements Executor {
       this.parts.batches.results,
       values,
       rules === 'exact' ? nameOf : undefined,
-      this.#onlyExactResults,
+      this.#resultRules,
     );
     const mayChange = this.parts.machine.resultsAreOwn !== true;
     for (let command = 0; command < commands.length; command++) {

@@ -1,8 +1,8 @@
 import { type EncodedData, encodeData } from '../values/compatible-data-encoding.js';
 import { Entries } from '../values/entries.js';
 import { pagesOf } from '../values/entry-pages.js';
+import { withLegacyTypes } from '../values/legacy-types.js';
 import { isSimple, NotPlainError, simpleCopy } from '../values/plain-data.js';
-import { withTruncatedViews } from '../values/typed-array-msgpack-extension.js';
 import { deepCopy } from './deep-copy.js';
 
 /**
@@ -72,7 +72,7 @@ export class NormalizedEntries<Value> extends Entries<Value> {
 
   /** Returns a point-in-time snapshot of the entries, however late it is read. The returned iterable can be read only once. */
   #encode(key: string): EncodedData {
-    return withTruncatedViews(() => encodeData(this.#map.get(key)));
+    return withLegacyTypes(() => encodeData(this.#map.get(key)));
   }
 
   override pieces(): Iterable<Uint8Array> {

@@ -178,7 +178,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 9 | 00a118bd | same encoding; the checksum of SQLite's named writes also covers virtual tables, failed statements and migrations |
  * | 10 | 74a731bc | each command of a value is its own transaction, and its error is its result; replicas compare their writes; a new log records the initial state of a value |
  * | 11 | d12655255 | a majority confirms the writes of a value; its commands see log time and seeded randomness through the globals, and take idempotency keys; a value records the keys of `initial`; the lock table records the outcomes of jobs |
- * | 12 | 2774102fa | one replica runs the commands and migrations of a value, and entries carry the outcome as a draft; snapshots hold the id of the state; corrected replies of Lua scripts; the rules of `ValueRules.followsFormat12` |
+ * | 12 | 2774102fa | one replica runs the commands and migrations of a value, and entries carry the outcome as a draft; snapshots hold the id of the state; corrected replies of Lua scripts; the rules of `ValueRules.followsFormat12`; only the types of `values/data-types.ts`, which include `Temporal` and `Float16Array` |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
  * slot. A new log starts with the newest format that its nodes support (`InitialFormatNegotiation`). A log in `PREVIOUS_FORMAT` switches

@@ -62,6 +62,14 @@ export class SharedValues implements ManagedState<ByPartition> {
     return (this.#isTracked ??= this.states.every(({ isTracked }) => isTracked));
   }
 
+  get hasFormat12Types(): boolean {
+    return this.#first.hasFormat12Types;
+  }
+
+  set hasFormat12Types(hasTypes: boolean) {
+    for (const state of this.states) state.hasFormat12Types = hasTypes;
+  }
+
   get migrationLoss(): string | undefined {
     return this.states.find(({ migrationLoss }) => migrationLoss !== undefined)?.migrationLoss;
   }

@@ -1,12 +1,11 @@
-import { isIndex } from './array-view.js';
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
-import { hiddenFieldsOf } from './hidden-fields.js';
+import { problemOf, withArticle } from './data-types.js';
 import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { ABSENT, digestOf, digestOfWrite, locationOf } from './mutation-digest.js';
 import { isForeign, isObject, OwnedObject, rawOf } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { stepTo } from './property-paths.js';
-import { SubstituteDate } from './substitute-date.js';
+import { isTemporal } from './temporal-values.js';
 import { keptPartError, type WriteRecorder } from './write-recorder.js';
 
 /**
@@ -19,23 +18,22 @@ const checkDepth = (depth: number): void => {
   if (depth > MAX_DEPTH) throw new NotPlainError(` is nested more than ${MAX_DEPTH} levels deep`);
 };
 
-/**
- * Configures whether an `Adopter`, which copies outside data into a replicated value, refuses or reports the parts that are not plain data.
- */
+/** Describes the data that the copy of an object would lose, if any. `kind` is what the object is copied as. */
+export type FindLostData = (value: object, kind: Shape | 'leaf' | 'instance') => string | undefined;
+
+/** Configures which parts an `Adopter`, which copies outside data into a replicated value, counts as non-data, and whether it refuses them. */
 export interface AdoptionPolicy {
   /**
    * Returns the path from the root of the value to a part, for the error that refuses that part. Without this function nothing is refused,
    * and non-data values become `undefined`.
    */
   readonly locate?: (part: unknown) => string;
-  /** From log format 11 on: hidden fields of an instance and dropped properties count as non-data. Unless refused, the rest is kept. */
-  readonly isStrict?: boolean;
+  /** True if only the types of `data-types.ts` are data. Otherwise an instance becomes its properties, or the result of its `toJSON`. */
+  readonly hasFormat12Types?: boolean | undefined;
+  /** In log format 11, finds further objects that count as non-data. Unless one is refused, the rest of it is kept. */
+  readonly findLostData?: FindLostData | undefined;
   /** Called for each non-data value that is replaced by `undefined`. */
   readonly onLoss?: (part: unknown, problem: string) => void;
-  /** Called for each class instance, which loses its methods in the copy. */
-  readonly onInstance?: (instance: object) => void;
-  /** Called for each object whose copy lacks some of its enumerable properties. */
-  readonly onDroppedKeys?: (owner: object, keys: readonly (string | symbol)[]) => void;
 }
 
 interface PendingCopy {
@@ -109,27 +107,29 @@ export class Adopter {
   }
 
   #copy(value: object, depth: number, id: number): unknown {
+    const { hasFormat12Types } = this.policy;
+    const problem = hasFormat12Types ? problemOf(value) : undefined;
+    if (problem !== undefined) return this.#drop(value, problem);
     const kind = classify(value);
-    if (kind === 'leaf') {
-      if (!ArrayBuffer.isView(value)) this.#reportLosses(value, kind);
+    if (kind === 'leaf' && (hasFormat12Types || !isTemporal(value))) {
+      if (!ArrayBuffer.isView(value)) this.#reportLostData(value, kind);
       const image = imageOf(value as Leaf);
       if (this.recorder === undefined) this.#record(this.assignsIds ? id : undefined, digestOfImage(image));
       return this.#identified(ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image)), id);
     }
-    if (kind === 'instance' || kind === 'opaque') {
+    if (typeof kind === 'string' && !hasFormat12Types) {
       const toJSON: unknown = Reflect.get(value, 'toJSON');
-      const hidden = typeof toJSON === 'function' ? undefined : hiddenContents(value);
-      if (hidden !== undefined) return this.#drop(value, ` is ${hidden}`);
-      if (typeof toJSON !== 'function') this.#reportInstance(value);
-      else {
-        this.policy.onInstance?.(value);
+      if (typeof toJSON === 'function') {
         checkDepth(depth);
         return this.#visit(toJSON.call(value), depth, id);
       }
+      const hidden = hiddenContents(value);
+      if (hidden !== undefined) return this.#drop(value, ` is ${hidden}`);
+      this.#reportLostData(value, 'instance');
     }
     const shape = typeof kind === 'string' ? Shape.Record : kind;
     const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape, depth) : contentsOf(value, shape);
-    this.#reportLosses(value, contents.shape);
+    this.#reportLostData(value, contents.shape);
     const copy = this.#identified(ownedEmptyOf(contents.shape, contents.values.length), id);
     this.#pendingCopies.push({ copy, contents, depth, id });
     return copy;
@@ -141,33 +141,9 @@ export class Adopter {
     return copy;
   }
 
-  /** Reports the properties that a copy of this kind lacks, and the methods of a subclass of a collection or date. */
-  #reportLosses(value: object, kind: Shape | 'leaf'): void {
-    const { onDroppedKeys, isStrict } = this.policy;
-    if (onDroppedKeys === undefined) return;
-    let dropped: readonly (string | symbol)[] = Object.getOwnPropertySymbols(value);
-    if (dropped.length > 0) dropped = dropped.filter((key) => Object.prototype.propertyIsEnumerable.call(value, key));
-    if (kind !== Shape.Record && kind !== Shape.Dictionary) {
-      if (isSubclassInstance(value) && !(value instanceof SubstituteDate)) this.#reportInstance(value);
-      const keys = kind === Shape.SparseArray ? this.#lostKeysOfSparse(value) : Object.keys(value);
-      const items = kind === Shape.Array ? (value as unknown[]).length : 0;
-      if (keys.length > items) dropped = [...keys.slice(items), ...dropped];
-    }
-    if (dropped.length === 0) return;
-    if (isStrict) this.#drop(value, droppedKeyProblem(dropped));
-    else onDroppedKeys(value, dropped);
-  }
-
-  /** A snapshot omits the named properties of an array once its holes are filled, so a draft must not refer to them. */
-  #lostKeysOfSparse(items: object): string[] {
-    return this.recorder === undefined || Object.hasOwn(items, 'index') ? [] : Object.keys(items).filter((key) => !isIndex(key));
-  }
-
-  /** Reports an instance that is copied as its enumerable properties or its items. */
-  #reportInstance(instance: object): void {
-    const hiddenFields = this.policy.isStrict ? hiddenFieldsOf(instance) : undefined;
-    if (hiddenFields === undefined) this.policy.onInstance?.(instance);
-    else this.#drop(instance, ` is ${hiddenFields}`);
+  #reportLostData(value: object, kind: Parameters<FindLostData>[1]): void {
+    const problem = this.policy.findLostData?.(value, kind);
+    if (problem !== undefined) this.#drop(value, problem);
   }
 
   /**
@@ -196,19 +172,9 @@ export class Adopter {
   }
 }
 
-export const droppedKeyProblem = ([key]: readonly (string | symbol)[]): string =>
-  ` has the key ${String(key)} (symbol keys and the properties of a collection or date are not kept)`;
-
-/** True if a collection or date has a prototype in addition to its built-in one and `Object.prototype`, in any realm. */
-const isSubclassInstance = (value: object): boolean => {
-  let prototypes = 0;
-  for (let each = Object.getPrototypeOf(value); each !== null; each = Object.getPrototypeOf(each)) prototypes++;
-  return prototypes > 2;
-};
-
 /** Describes an object whose contents are not its enumerable properties, such as a `Blob` or an iterator. Undefined for other objects. */
-export const hiddenContents = (value: object): string | undefined => {
+const hiddenContents = (value: object): string | undefined => {
   const kind = kindOf(value);
-  if (kind !== 'Object') return `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`;
+  if (kind !== 'Object') return withArticle(kind);
   return Symbol.iterator in value && Object.keys(value).length === 0 ? 'an iterable object without data properties' : undefined;
 };

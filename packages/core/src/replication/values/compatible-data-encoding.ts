@@ -27,17 +27,18 @@ const EMPTY_BYTES = new Uint8Array(0);
 export type EncodedData = readonly [every: Uint8Array] | readonly [every: Uint8Array, exact: Uint8Array];
 
 /**
- * Encodes data into bytes that do not change afterwards: first the encoding that every version reads, then a lossless one if MessagePack
+ * Encodes a state of an older log format into bytes that do not change afterwards: first the encoding that every version reads, then a lossless one if MessagePack
  * does not preserve the data exactly. Throws `NotPlainError` if the data is nested too deeply.
  */
-export const encodeData = (data: unknown): EncodedData => (isOrdinary(data) ? [codec.encode(data)] : encodeCopy(plainCopy(data).copy));
+export const encodeData = (data: unknown): EncodedData =>
+  isOrdinary(data) ? [codec.encode(data)] : encodeCopy(plainCopy(data, { legacy: 'state' }).copy);
 
 /**
  * Like `encodeData`, for data that `plainCopy` has already copied. With `onlyExact`, a lossy MessagePack encoding for older releases is left
  * empty.
  */
-export const encodeCopy = (data: unknown, onlyExact = false): EncodedData => {
-  const tree = treeOf(data);
+export const encodeCopy = (data: unknown, onlyExact = false, hasFormat12Types = false): EncodedData => {
+  const tree = treeOf(data, hasFormat12Types);
   const { root, isPlain } = tree;
   if (isPlain === true) return [codec.encode(root)];
   if (isPlain === 'but for bytes') return [codec.encode(data), PLAIN_BYTES];

@@ -6,6 +6,7 @@ import { isObject, OwnedObject, type TrackerFactory } from './owned-object.js';
 import { isDense, kindOf } from './plain-data.js';
 import { GUARD } from './record-guard.js';
 import { RecordView, recordKeys } from './record-view.js';
+import { isTemporal } from './temporal-values.js';
 
 /** The kinds of containers in a replicated value. The numbers are persisted in snapshots. */
 export const Shape = {
@@ -28,7 +29,7 @@ export interface Contents {
 }
 
 /**
- * Returns an object's kind, which decides whether and how a replicated value can hold it. A `leaf` is a date or binary data, an `instance`
+ * Returns an object's kind, which decides whether and how a replicated value can hold it. A `leaf` is a date, binary data or an object of `Temporal`, an `instance`
  * is an object of a class, and an `opaque` object has inaccessible contents.
  */
 export const classify = (value: object): Shape | 'leaf' | 'instance' | 'opaque' => {
@@ -49,7 +50,7 @@ export const classify = (value: object): Shape | 'leaf' | 'instance' | 'opaque' 
     case 'ArrayBuffer':
       return 'leaf';
     default:
-      return 'opaque';
+      return isTemporal(value) ? 'leaf' : 'opaque';
   }
 };
 
@@ -140,5 +141,9 @@ export const ownedEmptyOf = (shape: Shape, length: number): object =>
     shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection,
   );
 
-/** Marks a date or binary value as part of a replicated value, so that writes to it are tracked. */
-export const ownedLeaf = (leaf: Leaf): object => new OwnedObject(leaf, trackLeaf);
+/** An object of `Temporal` cannot change, so it needs no tracking once it refuses new properties. */
+const trackImmutable: TrackerFactory = (raw) => ({ expose: () => raw });
+
+/** Marks a leaf as part of a replicated value, so that writes to it are tracked. */
+export const ownedLeaf = (leaf: Leaf): object =>
+  isTemporal(leaf) ? Object.freeze(new OwnedObject(leaf, trackImmutable)) : new OwnedObject(leaf, trackLeaf);

@@ -1,15 +1,14 @@
+import type { AdoptionPolicy } from './adopter.js';
 import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './container-contents.js';
+import { problemOf } from './data-types.js';
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
-import { hiddenFieldsOf } from './hidden-fields.js';
 import { copyOfLeaf, type Leaf } from './leaf-view.js';
 import { isObject, OwnedObject, rawOf } from './owned-object.js';
-import { NotPlainError } from './plain-data.js';
+import { kindOf, NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
 import { GUARD, refuseMethod, VALUE_MEMBERS } from './record-guard.js';
 import { OVERSIZED, resultLimit } from './result-limit.js';
-import { activeTransaction } from './transaction.js';
-import { describeUnsendable } from './typed-array-msgpack-extension.js';
 
 const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, GUARD, null]);
 
@@ -27,19 +26,30 @@ export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unkn
 
 /**
  * Like `detach`, for a result that the default codec encodes. Returns `OVERSIZED` as soon as even its smallest encoding exceeds
- * `resultLimit`. Throws `NotPlainError` for an instance or view that would lose data.
+ * `resultLimit`. Throws `NotPlainError` for a part that is not data under `policy`.
  */
-export const detachResult = (root: unknown): unknown => {
-  if (isObject(root)) return detachObject(root, 'result', resultLimit.bytes);
+export const detachResult = (root: unknown, policy: AdoptionPolicy): unknown => {
+  if (isObject(root)) return detachObject(root, policy, resultLimit.bytes);
   if (typeof root === 'string') return root.length > resultLimit.bytes ? OVERSIZED : root;
-  return VALUE_MEMBERS.isStandIn(root) ? refuseMethod() : root;
+  return checkedPrimitive(root, root, policy);
+};
+
+const resultError = (root: unknown, part: unknown, problem: string): NotPlainError =>
+  new NotPlainError(`${part === root ? '' : locate(root, part)}${problem}`, 'result');
+
+const checkedPrimitive = (root: unknown, part: unknown, { hasFormat12Types }: AdoptionPolicy): unknown => {
+  if (typeof part !== 'function' && typeof part !== 'symbol') return part;
+  if (VALUE_MEMBERS.isStandIn(part)) refuseMethod();
+  if (hasFormat12Types) throw resultError(root, part, ` is a ${typeof part}`);
+  return part;
 };
 
 /** Returns true for an instance that a codec would encode as its enumerable properties. */
 const isEncodedAsRecord = (value: object): boolean => classify(value) === 'instance' && !('toJSON' in value);
 
 /** Implements `detach` for objects. It is a separate function, so that `detach` allocates no closure context for a primitive. */
-const detachObject = (root: object, instances: 'keep' | 'copy' | 'result', maxBytes = Number.POSITIVE_INFINITY): unknown => {
+const detachObject = (root: object, instances: 'keep' | 'copy' | AdoptionPolicy, maxBytes = Number.POSITIVE_INFINITY): unknown => {
+  const policy = typeof instances === 'object' ? instances : undefined;
   const copies = new Map<object, object>();
   const unfilled: (readonly [copy: object, contents: Contents, foreignDepth: number])[] = [];
   let foreignDepth = 0;
@@ -47,26 +57,30 @@ const detachObject = (root: object, instances: 'keep' | 'copy' | 'result', maxBy
   let bytes = 0;
   const visit = (input: unknown): unknown => {
     if (typeof input === 'string') bytes += input.length;
-    if (!isObject(input)) return instances === 'result' && VALUE_MEMBERS.isStandIn(input) ? refuseMethod() : input;
+    if (!isObject(input)) return policy === undefined ? input : checkedPrimitive(root, input, policy);
     const value = rawOf(input) as object;
     const isOwned = OwnedObject.has(value);
     if (isOwned) readTracking.recording?.add(value, ANY_KEY);
     const existing = copies.get(value);
     if (existing !== undefined) return existing;
     if (!isOwned && value instanceof Entries) return visit(new Map(value));
+    if (!isOwned && policy?.hasFormat12Types) {
+      // The caller has a better message for a function that is async, and handles the rejection of its promise.
+      if (value === root && kindOf(value) === 'Promise') return value;
+      const problem = problemOf(value);
+      if (problem !== undefined) throw resultError(root, value, problem);
+    }
     if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
-      const unsendable = instances === 'result' && activeTransaction()?.followsFormat12 ? describeUnsendable(value) : undefined;
-      if (unsendable !== undefined) throw new NotPlainError(`${value === root ? '' : locate(root, value)} is ${unsendable}`, 'result');
       bytes += value.byteLength;
       if (!isOwned || bytes > maxBytes) {
         copies.set(value, value);
         return value;
       }
     }
-    if (!isOwned && instances !== 'copy' && !PLAIN_PROTOTYPES.has(Object.getPrototypeOf(value))) {
+    if (!isOwned && instances !== 'copy' && !policy?.hasFormat12Types && !PLAIN_PROTOTYPES.has(Object.getPrototypeOf(value))) {
       if (instances === 'keep' || !isEncodedAsRecord(value)) return value;
-      const hiddenFields = hiddenFieldsOf(value);
-      if (hiddenFields !== undefined) throw new NotPlainError(`${locate(root, value)} is ${hiddenFields}`, 'result');
+      const problem = policy?.findLostData?.(value, 'instance');
+      if (problem !== undefined) throw resultError(root, value, problem);
     }
     const kind = classify(value);
     if (kind === 'opaque') return value;

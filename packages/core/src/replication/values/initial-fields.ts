@@ -2,10 +2,7 @@ import { sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import { decodeField, encodeField } from '../../encoding/field-bytes.js';
 import { blob, list } from '../../encoding/field-codecs.js';
 import type { FieldPath } from '../new-fields.js';
-import { classify } from './container-contents.js';
-import { Entries } from './entries.js';
 import { isRecord, outlineOf, pickFields } from './field-outline.js';
-import { isObject } from './owned-object.js';
 import { plainCopy } from './plain-copy.js';
 import type { RecordedFields } from './recorded-fields.js';
 import { SnapshotWriter, valueIn } from './snapshot.js';
@@ -52,11 +49,10 @@ const sizeOf = (data: unknown, maxBytes: number): number => {
   return bytes;
 };
 
-const fieldsOf = ({ value }: ProgramInitial): Readonly<Record<string, unknown>> => {
-  const hasFields =
-    isRecord(value) || (isObject(value) && classify(value) === 'instance' && !('toJSON' in value || value instanceof Entries));
-  return hasFields ? (value as Record<string, unknown>) : {};
-};
+const fieldsOf = ({ value }: ProgramInitial): Readonly<Record<string, unknown>> => (isRecord(value) ? value : {});
+
+/** A field with an object of `Temporal` waits for log format 12. */
+const needsFormat12 = (field: unknown): boolean => plainCopy(field, { legacy: 'state' }).instance !== undefined;
 
 /** Returns the parts of `initial` that `recorded` lacks, if any. Without `recorded`, these are all its fields. */
 export const pendingFieldsOf = (
@@ -66,7 +62,9 @@ export const pendingFieldsOf = (
 ): PendingFields | undefined => {
   const fields = fieldsOf(initial);
   const paths =
-    recorded && isNested ? recorded.newPathsIn(fields) : Object.keys(fields).flatMap((name) => (recorded?.names.has(name) ? [] : [[name]]));
+    recorded && isNested
+      ? recorded.newPathsIn(fields)
+      : Object.keys(fields).flatMap((name) => (recorded?.names.has(name) || needsFormat12(fields[name]) ? [] : [[name]]));
   const outlined = recorded && isNested ? recorded.namesWithoutOutlineIn(fields) : [];
   return paths.length + outlined.length === 0 ? undefined : { paths, outlined, isNested };
 };

@@ -1,5 +1,7 @@
 import { areNative, native } from '../../encoding/native-bytes.js';
+import { usesLegacyTypes } from './legacy-types.js';
 import { isDense, kindOf } from './plain-data.js';
+import { isTemporal, temporalOf, textOfTemporal } from './temporal-values.js';
 import { VisitedSet } from './visited-set.js';
 
 /**
@@ -50,6 +52,10 @@ const Kind = {
   Text: 9,
   BigInt: 10,
   NegativeZero: 11,
+  /** From log format 12 on. Encoded as its bytes. */
+  Float16Array: 12,
+  /** From log format 12 on. Encoded as its type and its text. */
+  Temporal: 13,
 } as const;
 type Kind = (typeof Kind)[keyof typeof Kind];
 
@@ -60,8 +66,8 @@ type Kind = (typeof Kind)[keyof typeof Kind];
 const MAX_FAST_CHECK_DEPTH = 100;
 
 /** Returns true if plain MessagePack preserves the data without any preprocessing. This is a fast check, and most data passes it. */
-export const isOrdinary = (data: unknown): boolean =>
-  typeof data === 'object' && data !== null ? isOrdinaryObject(data, new VisitedSet(), 1) : isOrdinaryPrimitive(data);
+export const isOrdinary = (data: unknown, hasFormat12Types = false): boolean =>
+  typeof data === 'object' && data !== null ? isOrdinaryObject(data, new VisitedSet(), 1, hasFormat12Types) : isOrdinaryPrimitive(data);
 
 const isOrdinaryPrimitive = (data: unknown): boolean => {
   switch (typeof data) {
@@ -76,12 +82,16 @@ const isOrdinaryPrimitive = (data: unknown): boolean => {
   }
 };
 
-const isOrdinaryObject = (data: object, visited: VisitedSet, depth: number): boolean => {
+const isOrdinaryObject = (data: object, visited: VisitedSet, depth: number, hasFormat12Types: boolean): boolean => {
   if (!visited.add(data) || depth > MAX_FAST_CHECK_DEPTH) return false;
   if (Array.isArray(data)) {
     if (data[0] === SPECIAL || !isDense(data)) return false;
     for (const item of data)
-      if (!(typeof item === 'object' && item !== null ? isOrdinaryObject(item, visited, depth + 1) : isOrdinaryPrimitive(item)))
+      if (
+        !(typeof item === 'object' && item !== null
+          ? isOrdinaryObject(item, visited, depth + 1, hasFormat12Types)
+          : isOrdinaryPrimitive(item))
+      )
         return false;
     return true;
   }
@@ -90,19 +100,21 @@ const isOrdinaryObject = (data: object, visited: VisitedSet, depth: number): boo
   for (const key in data) {
     const part = (data as Readonly<Record<string, unknown>>)[key];
     if (
-      isUnsafeKey(key) ||
-      !(typeof part === 'object' && part !== null ? isOrdinaryObject(part, visited, depth + 1) : isOrdinaryPrimitive(part))
+      isUnsafeKey(key, hasFormat12Types) ||
+      !(typeof part === 'object' && part !== null
+        ? isOrdinaryObject(part, visited, depth + 1, hasFormat12Types)
+        : isOrdinaryPrimitive(part))
     )
       return false;
   }
   return true;
 };
 
-const fitsIn64Bits = (number: bigint): boolean => BigInt.asIntN(64, number) === number || BigInt.asUintN(64, number) === number;
+export const fitsIn64Bits = (number: bigint): boolean => BigInt.asIntN(64, number) === number || BigInt.asUintN(64, number) === number;
 
-/** Builds the lossless tree of `data`, which must be a copy made by `plainCopy`. */
-export const treeOf = (data: unknown): Tree => {
-  const treeBuilder = new TreeBuilder();
+/** Builds the lossless tree of `data`, which must be a copy made by `plainCopy`. Without `hasFormat12Types`, it leaves those types to MessagePack. */
+export const treeOf = (data: unknown, hasFormat12Types = false): Tree => {
+  const treeBuilder = new TreeBuilder(hasFormat12Types);
   const root = treeBuilder.tree(data);
   const { isPlain, size, expanded } = treeBuilder;
   return { root, isPlain, size, expanded };
@@ -133,6 +145,8 @@ class TreeBuilder {
   #specials = 0;
   #plainBytes = 0;
   #hasNativeBytes = false;
+
+  constructor(private readonly hasFormat12Types: boolean) {}
 
   get isPlain(): Tree['isPlain'] {
     if (this.#specials > 0) return this.#specials === this.#plainBytes && !this.#hasNativeBytes && 'but for bytes';
@@ -192,8 +206,10 @@ class TreeBuilder {
         }
         this.#hasNativeBytes = true;
         return data;
+      case 'Float16Array':
+        return this.hasFormat12Types ? this.#special(Kind.Float16Array, [new Uint8Array((data as Float16Array).buffer)]) : data;
       default:
-        return data;
+        return this.hasFormat12Types && isTemporal(data) ? this.#special(Kind.Temporal, [kindOf(data), textOfTemporal(data)]) : data;
     }
   }
 
@@ -213,7 +229,7 @@ class TreeBuilder {
   #plain(data: object): unknown {
     if (Object.getPrototypeOf(data) === null) return this.#special(Kind.Bare, this.#entries(data));
     const keys = Object.keys(data);
-    if (keys.some(isUnsafeKey)) return this.#special(Kind.Object, this.#entries(data));
+    if (keys.some((key) => isUnsafeKey(key, this.hasFormat12Types))) return this.#special(Kind.Object, this.#entries(data));
     const tree: Record<string, unknown> = {};
     for (const key of keys) tree[key] = this.tree((data as Readonly<Record<string, unknown>>)[key]);
     return tree;
@@ -263,6 +279,12 @@ class TreeReader {
         return this.#register(new Uint8Array(parts[0] as Uint8Array));
       case Kind.ArrayBuffer:
         return this.#register(bufferOf(parts[0] as Uint8Array));
+      case Kind.Float16Array:
+        checkFormat12();
+        return this.#register(new Float16Array(bufferOf(parts[0] as Uint8Array)));
+      case Kind.Temporal:
+        checkFormat12();
+        return this.#register(temporalOf(parts[0] as string, parts[1] as string));
       default:
         return this.#collection(kind as Kind, parts);
     }
@@ -315,12 +337,19 @@ class TreeReader {
   }
 }
 
+/** A node of 0.14 cannot decode the newer kinds, so in its log no other replica may. */
+const checkFormat12 = (): void => {
+  if (usesLegacyTypes()) throw new TypeError('the data has a type that needs log format 12');
+};
+
 /** Sets a property like an assignment, but treats `__proto__` as an ordinary key. */
 const define = (object: object, key: string, value: unknown): void => {
   Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
 };
 
-const isUnsafeKey = (key: string): boolean => key === '__proto__' || !key.isWellFormed();
+/** msgpackr calls the `toJSON` of an object that also has the key `constructor`, even if it is data. */
+const isUnsafeKey = (key: string, hasFormat12Types: boolean): boolean =>
+  key === '__proto__' || !key.isWellFormed() || (hasFormat12Types && key === 'toJSON');
 
 /** Encodes a string as its UTF-16 code units, which preserves lone surrogates. */
 export const encodeUtf16 = (text: string): Uint8Array => {

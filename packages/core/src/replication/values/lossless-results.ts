@@ -2,6 +2,7 @@ import { type Codec, isMsgpack } from '../codec.js';
 import type { Outcome } from '../log/batch-encoding.js';
 import { compatibleEncoding, decodeData, encodeCopy, PLAIN_BYTES } from './compatible-data-encoding.js';
 import { isOrdinary, treeOf } from './lossless-encoding.js';
+import type { ManagedState } from './managed-state.js';
 import { plainCopy } from './plain-copy.js';
 import type { NotPlainError } from './plain-data.js';
 import { EXACT } from './value-codecs.js';
@@ -30,18 +31,25 @@ const NEWER_ONLY: Outcome = {
 };
 
 /** Returns true if the codec by itself delivers the result to callers unchanged, which is the common case. */
-export const isPreservedByCodec = (codec: Codec<unknown>, result: unknown): boolean => !isMsgpack(codec) || isOrdinary(result);
+export const isPreservedByCodec = (codec: Codec<unknown>, result: unknown, rules: ResultRules = 'custom'): boolean =>
+  !isMsgpack(codec) || isOrdinary(result, rules === 'value');
 
 /**
- * Builds a call's outcome from its result, adding a lossless encoding where MessagePack would alter the result. Other releases, and
- * programs that may rely on the altered form, read the MessagePack encoding; with `onlyExact`, as for values in log format 8, no caller
- * gets the altered result.
- *
- * Functions next to data properties are omitted, like methods. If the result is not plain data, the error message says where it came from
- * (`source`) and what follows from that (`consequence`).
+ * How the results of a machine are encoded. A `value` sends only their lossless encoding, and converts instances below log format 12. The
+ * callers of a `custom` machine may rely on the altered form that MessagePack gives a result.
  */
-export const exactOutcome = (result: unknown, source: () => string, consequence: string, onlyExact = false): Outcome => {
-  const { copy, lost } = plainCopy(result, { omitsMethods: true, isSent: true });
+export type ResultRules = 'value' | 'legacy value' | 'custom';
+
+export const resultRulesOf = (managed: ManagedState<unknown> | undefined): ResultRules =>
+  managed === undefined ? 'custom' : managed.hasFormat12Types ? 'value' : 'legacy value';
+
+/**
+ * Builds a call's outcome from its result, adding a lossless encoding where MessagePack would alter the result. If the result is not plain
+ * data, the error message says where it came from (`source`) and what follows from that (`consequence`).
+ */
+export const exactOutcome = (result: unknown, source: () => string, consequence: string, rules: ResultRules = 'custom'): Outcome => {
+  const onlyExact = rules !== 'custom';
+  const { copy, lost } = plainCopy(result, { legacy: rules === 'value' ? undefined : 'result' });
   if (lost !== undefined) {
     const noData = utf8.encode(notDataMessage(source(), lost, consequence));
     // Produce the lossy MessagePack fallback only for a result of bounded size. MessagePack repeats a shared object for each reference,
@@ -49,7 +57,7 @@ export const exactOutcome = (result: unknown, source: () => string, consequence:
     const bytes = !onlyExact && treeOf(copy).expanded <= MAX_FALLBACK_PARTS ? compatibleEncoding(result) : EMPTY_BYTES;
     return bytes.length === 0 ? withheld(noData) : { ok: true, bytes, noData };
   }
-  const [bytes, exact] = encodeCopy(copy, onlyExact);
+  const [bytes, exact] = encodeCopy(copy, onlyExact, rules === 'value');
   if (exact === undefined) return { ok: true, bytes };
   return bytes.length === 0 ? { ...NEWER_ONLY, exact } : { ok: true, bytes, exact };
 };

@@ -1,4 +1,5 @@
 import type { Codec } from '../codec.js';
+import { followsFormat12 } from '../format-rules.js';
 import type { IdempotencyTable } from '../idempotency/idempotency-table.js';
 import type { CommandRecord } from '../idempotency/keyed-commands.js';
 import type { Declaration } from '../log/initial-state-assembler.js';
@@ -66,6 +67,11 @@ export interface ManagedState<State> {
    * Undefined after a restore.
    */
   readonly migrationLoss: string | undefined;
+  /**
+   * True if the value and its results hold the types of `data-types.ts`, and nothing else. It follows `setFormat`, and a protocol without log
+   * formats assigns it.
+   */
+  hasFormat12Types: boolean;
   /** Switches to the execution rules of the given log format. Call it whenever the log's format changes, and after a restore. */
   setFormat(format: number): void;
   /**
@@ -142,6 +148,7 @@ export class CustomCodecState<State> implements SingleValue<State> {
   readonly hasChanged = false;
   readonly migrationLoss = undefined;
   isWrapped = false;
+  hasFormat12Types = false;
   format: number | undefined;
   #value: State;
 
@@ -160,6 +167,7 @@ export class CustomCodecState<State> implements SingleValue<State> {
 
   setFormat(format: number): void {
     this.format = format;
+    this.hasFormat12Types = followsFormat12(format);
   }
 
   useLegacyRules(): void {}

@@ -1,8 +1,10 @@
 import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './container-contents.js';
+import { problemOf, withArticle } from './data-types.js';
 import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { isObject } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { pathTo } from './property-paths.js';
+import { isTemporal } from './temporal-values.js';
 import { describeUnsendable } from './typed-array-msgpack-extension.js';
 
 /** Max nesting depth of data. Decoding needs stack space for each level, and every replica must accept the same data. */
@@ -13,17 +15,18 @@ export interface PlainCopy<Value> {
   readonly copy: Value;
   /** The error for the first part that is not data. Such parts are `undefined` in the copy. */
   readonly lost: NotPlainError | undefined;
-  /** A class instance whose methods were lost in the copy, if there was one. */
+  /** A class instance that the rules of an older format have converted, if there was one. */
   readonly instance: object | undefined;
 }
 
 interface CopyOptions {
   /** Gives each reference to an object a separate copy, except in a cycle. */
   readonly unshares?: boolean;
-  /** Omits the functions in an object that also has data, like methods, instead of reporting them as lost. */
-  readonly omitsMethods?: boolean;
-  /** Reports the views that MessagePack cannot encode as lost. */
-  readonly isSent?: boolean;
+  /**
+   * Applies the rules of log formats 7 to 11. An instance is copied as its data properties, or as the result of its `toJSON`. A `result`
+   * omits the functions in an object that also has data, like methods, and loses the views that MessagePack cannot encode.
+   */
+  readonly legacy?: 'state' | 'result' | undefined;
 }
 
 /** A container whose contents are being copied. */
@@ -37,40 +40,38 @@ interface Frame extends Contents {
 }
 
 /**
- * Copies any JavaScript data without recursion, so the outcome does not depend on the free stack space. A class instance is copied as its
- * data properties, or as the result of its `toJSON`, and a getter as its value. Throws `NotPlainError` if the value is nested too deeply.
- * Results are encoded from this copy, so its rules are part of every log format from 7 on.
+ * Copies the types of `data-types.ts` without recursion, so the outcome does not depend on the free stack space. A getter is copied as its
+ * value. Throws `NotPlainError` if the value is nested too deeply.
  */
-export const plainCopy = <Value>(
-  root: Value,
-  { unshares = false, omitsMethods = false, isSent = false }: CopyOptions = {},
-): PlainCopy<Value> => {
+export const plainCopy = <Value>(root: Value, { unshares = false, legacy }: CopyOptions = {}): PlainCopy<Value> => {
   const copies = new Map<object, object>();
   const stack: Frame[] = [];
   let lost: NotPlainError | undefined;
   let instance: object | undefined;
-  const lose = (part: unknown, what: string): undefined => {
-    lost ??= new NotPlainError(`${pathTo(root, part) ?? ''} is ${what}`);
+  const lose = (part: unknown, problem: string): undefined => {
+    lost ??= new NotPlainError(`${pathTo(root, part) ?? ''}${problem}`);
   };
 
   const fieldsOf = (record: object, shape: Shape, isInstance: boolean): Contents => {
     const all = Object.entries(record);
-    const fields = omitsMethods ? all.filter(([, part]) => typeof part !== 'function') : all;
+    const fields = legacy === 'result' ? all.filter(([, part]) => typeof part !== 'function') : all;
     // In a plain object with nothing but functions, they must be its content.
-    if (fields.length === 0 && all.length > 0 && !isInstance) lose(all[0]?.[1], 'a function');
+    if (fields.length === 0 && all.length > 0 && !isInstance) lose(all[0]?.[1], ' is a function');
     return { shape, keys: fields.map(([key]) => key), values: fields.map(([, part]) => part) };
   };
 
   const visit = (input: unknown, parentDepth: number): unknown => {
     for (let value = input, depth = parentDepth + 1; ; depth++) {
-      if (typeof value === 'function' || typeof value === 'symbol') return lose(value, `a ${typeof value}`);
+      if (typeof value === 'function' || typeof value === 'symbol') return lose(value, ` is a ${typeof value}`);
       if (!isObject(value)) return value;
       if (copies.has(value)) return copies.get(value);
       if (depth > MAX_NESTING_DEPTH) throw new NotPlainError(` is nested more than ${MAX_NESTING_DEPTH} levels deep`);
-      const kind = classify(value);
+      const problem = legacy === undefined ? problemOf(value) : undefined;
+      if (problem !== undefined) return lose(value, problem);
+      const kind = legacy !== undefined && isTemporal(value) ? 'opaque' : classify(value);
       if (kind === 'leaf') {
-        const unsendable = isSent ? describeUnsendable(value) : undefined;
-        if (unsendable !== undefined) return lose(value, unsendable);
+        const unsendable = legacy === 'result' ? describeUnsendable(value) : undefined;
+        if (unsendable !== undefined) return lose(value, ` is ${unsendable}`);
         const copy = leafOf(typeOfLeaf(value as Leaf), imageOf(value as Leaf));
         if (!unshares) copies.set(value, copy);
         return copy;
@@ -81,7 +82,7 @@ export const plainCopy = <Value>(
         value = toJSON.call(value);
         continue;
       }
-      if (kind === 'opaque') return lose(value, `${/^[AEIO]/.test(kindOf(value)) ? 'an' : 'a'} ${kindOf(value)}`);
+      if (kind === 'opaque') return lose(value, ` is ${withArticle(kindOf(value))}`);
       const shape = kind === 'instance' ? Shape.Record : kind;
       const contents = shape <= Shape.Dictionary ? fieldsOf(value, shape, kind === 'instance') : contentsOf(value, shape);
       const copy = emptyOf(shape);

@@ -1,17 +1,15 @@
-import { areNative } from '../../encoding/native-bytes.js';
 import { RefusedError } from '../../errors.js';
 import { type Codec, msgpack } from '../codec.js';
-import { hiddenContents } from './adopter.js';
-import { hiddenFieldsOf } from './hidden-fields.js';
-import { encodeFromAnyRealm, inThisRealm } from './other-realms.js';
+import { dataTypeOf, lostKeyProblem, problemOf } from './data-types.js';
+import { isFormat12Type, usesLegacyTypes } from './legacy-types.js';
+import { fitsIn64Bits } from './lossless-encoding.js';
+import { encodeFromAnyRealm } from './other-realms.js';
 import { MAX_NESTING_DEPTH } from './plain-copy.js';
-import { kindOf } from './plain-data.js';
 import { stepTo, stepToKey } from './property-paths.js';
-import { describeUnsendable } from './typed-array-msgpack-extension.js';
 import { VisitedSet } from './visited-set.js';
 
-const ALLOWED_TYPES_HINT =
-  'Allowed are numbers, strings, booleans, null, bigints of 64 bits, Date, typed arrays such as Uint8Array, and arrays and objects of these. Nothing happened';
+const allowedTypesHint = (collections: CollectionPolicy): string =>
+  `Allowed are numbers, strings, booleans, null, ${collections === 'exact' ? 'bigints, Date, Temporal, Map, Set' : 'bigints of 64 bits, Date'}, typed arrays such as Uint8Array, and arrays and plain objects of these. Nothing happened`;
 
 /**
  * How a `Map` or `Set` is sent: unchanged (`exact`); a `Map` as a plain object and a `Set` not at all (`maps as objects`); or never
@@ -45,14 +43,13 @@ export const checkSendable = (value: unknown, subject: string, maxBytes: number 
   try {
     const lost = findLoss(value, byteBudget);
     if (lost === undefined) return byteBudget.needsTree;
-    const allowed = collections === 'exact' ? ALLOWED_TYPES_HINT.replace('Date,', 'Date, Map, Set,') : ALLOWED_TYPES_HINT;
-    throw new RefusedError('NOT_PLAIN_DATA', `${subject}${lost}, which cannot be sent. ${allowed}`);
+    throw new RefusedError('NOT_PLAIN_DATA', `${subject}${lost}, which cannot be sent. ${allowedTypesHint(collections)}`);
   } catch (cause) {
     // Report a stack overflow (`RangeError`) during validation as a value that is cyclic or nested too deeply.
     if (cause instanceof RangeError)
       throw new RefusedError(
         'NOT_PLAIN_DATA',
-        `${subject} contains itself, or is nested more than ${MAX_NESTING_DEPTH} levels deep. ${ALLOWED_TYPES_HINT}`,
+        `${subject} contains itself, or is nested more than ${MAX_NESTING_DEPTH} levels deep. ${allowedTypesHint(collections)}`,
         { cause },
       );
     throw cause;
@@ -104,16 +101,6 @@ class ByteBudget {
   }
 }
 
-/** Types that would arrive as an array, each with its description and what to send instead. */
-const ARRAY_LIKE_TYPES = [
-  [Set, 'a Set', 'an array'],
-  [RegExp, 'a RegExp', 'its text'],
-  [Error, 'an Error', 'its message'],
-  [Number, 'a Number that was made with "new"', 'the number itself'],
-  [String, 'a String that was made with "new"', 'the string itself'],
-  [Boolean, 'a Boolean that was made with "new"', 'true or false'],
-] as const;
-
 /**
  * Returns the path and a description of the first part of `value` that MessagePack encoding would lose, such as a function, if there is
  * one.
@@ -134,36 +121,40 @@ const findLoss = (value: unknown, byteBudget: ByteBudget): string | undefined =>
     case 'symbol':
       return ` is a ${typeof value}`;
     case 'bigint':
-      return BigInt.asIntN(64, value) === value || BigInt.asUintN(64, value) === value ? undefined : ' is a bigint of more than 64 bits';
+      if (fitsIn64Bits(value)) return undefined;
+      byteBudget.consume(value.toString(16).length);
+      byteBudget.needsTree = true;
+      return byteBudget.collections === 'exact' ? undefined : ' is a bigint of more than 64 bits';
     default:
       return undefined;
   }
 };
 
 const findLossInObject = (value: object, byteBudget: ByteBudget): string | undefined => {
-  if (Array.isArray(value)) return findLossInItems(value, byteBudget);
-  const kind: unknown = value.constructor;
-  // Treat the value as a plain object only if it is not iterable, because the `constructor` of an iterator is also `Object`.
-  if ((kind === Object || kind === undefined) && !(Symbol.iterator in value)) return findLossInProperties(value, byteBudget);
-  if (ArrayBuffer.isView(value)) {
-    const unsendable = describeUnsendable(value);
-    if (unsendable !== undefined) return ` is ${unsendable}`;
-    byteBudget.consume(value.byteLength);
-    if (!areNative(value) && kindOf(value) === 'Uint8Array') byteBudget.needsTree = true;
-    return undefined;
+  const type = dataTypeOf(value);
+  const isExact = byteBudget.collections === 'exact';
+  // The check of an array takes linear time.
+  if (type === 'Array') byteBudget.consume((value as unknown[]).length);
+  const problem = problemOf(value, type);
+  if (type === undefined || problem !== undefined) return problem;
+  switch (type) {
+    case 'Object':
+      return findLossInProperties(value, byteBudget);
+    case 'Array':
+      return findLossInItems(value as unknown[], byteBudget);
+    case 'Map':
+      return (isExact ? findLossInCollection : findLossInMap)(value as Map<unknown, unknown>, byteBudget);
+    case 'Set':
+      return isExact ? findLossInCollection(value as Set<unknown>, byteBudget) : ' is a Set (send an array instead)';
+    case 'Date':
+      return undefined;
   }
-  const local = inThisRealm(value);
-  if (local !== value) return findLoss(local, byteBudget);
-  if (value instanceof Date) return undefined;
-  if (value instanceof Map || value instanceof Set) {
-    if (byteBudget.collections === 'exact') return findLossInCollection(value, byteBudget);
-    if (value instanceof Map) return findLossInMap(value, byteBudget);
-  }
-  // Refuse types that would be decoded as an array, because an `apply` that expects the original type would stop every replica.
-  for (const [type, name, instead] of ARRAY_LIKE_TYPES) if (value instanceof type) return ` is ${name} (send ${instead} instead)`;
-  if (!(value instanceof ArrayBuffer)) return hasToJSON(value) ? undefined : findLossInInstance(value, byteBudget);
-  byteBudget.consume(value.byteLength);
-  byteBudget.needsTree = true;
+  const isNew = isFormat12Type(type);
+  if (isNew && (!isExact || usesLegacyTypes()))
+    return ` is a ${type} (only values and durable actors take it, from log format 12 on. Send ${type === 'Float16Array' ? 'a Float32Array' : 'its text'} instead)`;
+  byteBudget.consume((value as Partial<ArrayBufferView>).byteLength ?? 1);
+  // MessagePack decodes plain bytes as a `Buffer`.
+  if (isNew || type === 'Uint8Array' || type === 'ArrayBuffer') byteBudget.needsTree = true;
   return undefined;
 };
 
@@ -173,7 +164,7 @@ const findLossInCollection = (
 ): string | undefined => {
   byteBudget.needsTree = true;
   byteBudget.consume(collection.size);
-  const isMap = collection instanceof Map;
+  const isMap = 'get' in collection;
   for (const [key, part] of collection.entries()) {
     const inKey = findLoss(key, byteBudget);
     if (inKey !== undefined) return `${isMap ? '.keys()' : ''}[…]${inKey}`;
@@ -191,7 +182,11 @@ const findLossInMap = (map: ReadonlyMap<unknown, unknown>, byteBudget: ByteBudge
 };
 
 const findLossInItems = (items: readonly unknown[], byteBudget: ByteBudget): string | undefined => {
-  byteBudget.consume(items.length);
+  if (Object.hasOwn(items, 'index')) {
+    if (byteBudget.collections !== 'exact') return lostKeyProblem('index');
+    byteBudget.needsTree = true;
+    return findLossInProperties(items, byteBudget);
+  }
   for (let i = 0; i < items.length; i++) {
     const item = items[i];
     if (typeof item === 'number' && item !== 0) continue;
@@ -202,13 +197,9 @@ const findLossInItems = (items: readonly unknown[], byteBudget: ByteBudget): str
   return undefined;
 };
 
-/**
- * Describes the first property of an object that encoding would lose, if any. Functions next to data properties are omitted like methods,
- * but an object with only functions is refused.
- */
 const findLossInProperties = (value: object, byteBudget: ByteBudget): string | undefined => {
-  let hasData = false;
-  let method: string | undefined;
+  // MessagePack would add a prototype, and call a `toJSON` that is data.
+  if (Object.getPrototypeOf(value) === null || 'toJSON' in value) byteBudget.needsTree = true;
   for (const key in value) {
     if (!Object.hasOwn(value, key)) continue;
     // MessagePack decoders rename this key, because it would otherwise set the object's prototype. The lossless tree preserves it.
@@ -217,30 +208,10 @@ const findLossInProperties = (value: object, byteBudget: ByteBudget): string | u
       byteBudget.needsTree = true;
     }
     const part = (value as Readonly<Record<string, unknown>>)[key];
-    if (typeof part !== 'function') byteBudget.consume(1 + key.length);
+    byteBudget.consume(1 + key.length);
     byteBudget.noteString(key);
     const lost = findLoss(part, byteBudget);
-    if (typeof part === 'function') method ??= `${stepTo(key)}${lost}`;
-    else if (lost !== undefined) return `${stepTo(key)}${lost}`;
-    else hasData = true;
+    if (lost !== undefined) return `${stepTo(key)}${lost}`;
   }
-  return hasData ? undefined : method;
+  return undefined;
 };
-
-/**
- * Describes what encoding a class instance would lose, if anything. An instance is sent as its data properties, of which it may have none;
- * its methods do not count as a loss.
- */
-const findLossInInstance = (value: object, byteBudget: ByteBudget): string | undefined => {
-  if (value instanceof Promise) return ' is a Promise that was not awaited';
-  const data = Object.entries(value).filter(([, part]) => typeof part !== 'function');
-  // Look for contents that are not properties only in objects that seem built in: iterable, or without own data. A `Symbol.toStringTag` is
-  // no evidence, because a user-defined class may have one and ordinary data.
-  const hidden = data.length === 0 || Symbol.iterator in value ? hiddenContents(value) : undefined;
-  if (hidden !== undefined) return ` is ${hidden} (send its contents instead)`;
-  const hiddenFields = hiddenFieldsOf(value);
-  if (hiddenFields !== undefined) return ` is ${hiddenFields}`;
-  return findLossInProperties(Object.fromEntries(data), byteBudget);
-};
-
-const hasToJSON = (value: object): boolean => typeof (value as { readonly toJSON?: unknown }).toJSON === 'function';

@@ -1,7 +1,8 @@
 import type { Entries } from './entries.js';
+import type { TemporalValue } from './temporal-values.js';
 
 /** Types that `DeepReadonly` leaves unchanged, because they have no nested values to make read-only. */
-type Atomic = string | number | bigint | boolean | symbol | null | undefined | ArrayBuffer | ((...args: never) => unknown);
+type Atomic = string | number | bigint | boolean | symbol | null | undefined | ArrayBuffer | TemporalValue | ((...args: never) => unknown);
 
 declare const CHANGEABLE: unique symbol;
 

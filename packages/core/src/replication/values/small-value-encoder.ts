@@ -1,3 +1,5 @@
+import { problemOf } from './data-types.js';
+
 /**
  * Max encoded size in bytes for the fast path. V8 allocates typed arrays up to this size on its heap, which is several times cheaper than a
  * view of a shared buffer.
@@ -23,12 +25,13 @@ let objectCount = 0;
  * Fast path for encoding typical commands: up to 64 bytes of unsigned integers, short ASCII strings, booleans, `null`, arrays and plain
  * objects. Returns exactly the same bytes as `msgpack()`, whose per-call setup costs more than encoding such a value. Returns undefined for
  * any other value, and for one with a shared object. A value that this function encodes needs no further validation. The result must not be modified.
+ * With `isEnvelope`, an outermost array is Synod's own, which saves the search for its properties.
  */
-export const encodeSmall = (value: unknown): Uint8Array | undefined => {
+export const encodeSmall = (value: unknown, isEnvelope = false): Uint8Array | undefined => {
   if (isEncoding) return undefined;
   isEncoding = true;
   try {
-    const length = write(value, 0);
+    const length = isEnvelope && Array.isArray(value) ? writeArray(value, 0) : write(value, 0);
     if (length > MAX_SMALL_VALUE_BYTES) return undefined;
     if (length === 1) return oneByte(scratch[0] as number);
     const bytes = new Uint8Array(length);
@@ -58,8 +61,11 @@ const write = (value: unknown, at: number): number => {
     return at + 1;
   }
   if (typeof value !== 'object' || (at > 0 && isRepeated(value))) return UNSUPPORTED;
-  if (Array.isArray(value)) return value.constructor === Array ? writeArray(value, at) : UNSUPPORTED;
-  return value.constructor === Object && !(Symbol.iterator in value) ? writeObject(value, at) : UNSUPPORTED;
+  if (Array.isArray(value)) {
+    const isOrdinary = value.length <= MAX_FIXARRAY && !Object.hasOwn(value, 'index') && problemOf(value) === undefined;
+    return isOrdinary ? writeArray(value, at) : UNSUPPORTED;
+  }
+  return value.constructor === Object && problemOf(value) === undefined ? writeObject(value, at) : UNSUPPORTED;
 };
 
 const isRepeated = (object: object): boolean => {

@@ -21,7 +21,7 @@ const Tag = {
   Close: 1,
   /** Token for an object that appeared earlier in the snapshot. Its operand is that object's number, in order of appearance. */
   Reference: 2,
-  /** Token for a date or binary value. Its operands are the type name and the contents: a timestamp or bytes. */
+  /** Token for a leaf. Its operands are the type name and the `Image`. */
   Leaf: 3,
   NegativeZero: 4,
   /** A bigint. Operand: its decimal digits. */
@@ -163,7 +163,7 @@ export class SnapshotWriter implements OpenSnapshot {
       this.#bytes += TOKEN_BYTES;
     }
     const contents = this.#preserved.get(raw) ?? shallowCopyOf(raw);
-    if (typeof contents === 'number' || contents instanceof Uint8Array) {
+    if (typeof contents !== 'object' || contents instanceof Uint8Array) {
       this.#token(Tag.Leaf, typeOfLeaf(raw as Leaf));
       this.#operands.push(contents);
       if (typeof contents !== 'number') this.#bytes += contents.length;
@@ -247,7 +247,7 @@ export class SnapshotReader {
   }
 
   #leaf(type: string, image: Image): object {
-    const leaf = ownedLeaf(leafOf(type, typeof image === 'number' ? image : new Uint8Array(image)));
+    const leaf = ownedLeaf(leafOf(type, typeof image === 'object' ? new Uint8Array(image) : image));
     this.#objects.push(leaf);
     return leaf;
   }

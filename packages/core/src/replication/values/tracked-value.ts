@@ -44,10 +44,12 @@ export interface ValueRules {
   /** Inherited members are hidden, and data that a copy would lose is refused. From log format 11 on. */
   isStrict: boolean;
   /**
-   * `Object.defineProperty` of an ordinary property counts as an assignment, a command whose result has a `Float16Array` is refused, and a
+   * `Object.defineProperty` of an ordinary property counts as an assignment, and a
    * stored proxy that was revoked fails only its own command. Reads get substitutes (`Transaction.usesSubstitutes`), as drafts do.
    */
   followsFormat12: boolean;
+  /** The value and its results hold the types of `data-types.ts`, and nothing else. */
+  hasFormat12Types?: boolean;
   /** Commands get log time through the globals. */
   replacesGlobals: boolean;
   /** The default codecs encode the results of commands and of reads, so their size and their losses are known. */
@@ -66,9 +68,10 @@ export class TrackedValue {
   #writeDigest: number;
   #outerClone = nativeClone;
   #hasReplacedGlobals = false;
-  readonly #strictPolicy: AdoptionPolicy;
+  readonly #format8Policy: AdoptionPolicy;
+  readonly #format12Policy: AdoptionPolicy;
 
-  /** All objects in `root` must already be marked as `OwnedObject`. `policy` decides how the values that commands store are validated. */
+  /** All objects in `root` must already be marked as `OwnedObject`. `policy` decides how the values that commands store are validated in log format 11. */
   constructor(
     root: unknown,
     private readonly policy: AdoptionPolicy,
@@ -76,7 +79,8 @@ export class TrackedValue {
     writeDigest = 0,
     private readonly rules = FORMAT_8_RULES,
   ) {
-    this.#strictPolicy = { ...policy, isStrict: true };
+    this.#format8Policy = { ...policy, findLostData: undefined };
+    this.#format12Policy = { ...this.#format8Policy, hasFormat12Types: true };
     convertForDeepEqual(detachIfStrict);
     this.#writeDigest = writeDigest;
     this.#root = root;
@@ -210,22 +214,27 @@ export class TrackedValue {
     let isAdopted = false;
     try {
       const result = command(expose(this.#root));
-      if (slot.hasStored()) this.#adopt(slot, this.rules.isStrict ? this.#strictPolicy : this.policy);
+      if (slot.hasStored()) this.#adopt(slot, this.#currentPolicy);
       isAdopted = true;
       return this.#detachResult(result);
     } finally {
       try {
         // Replace the outside objects that the command stored with tracked copies, even though it threw. A user's wrapper around the state
         // machine may catch the error and let the slot commit.
-        if (!isAdopted && slot.hasStored()) this.#adopt(slot, {});
+        if (!isAdopted && slot.hasStored()) this.#adopt(slot, { hasFormat12Types: this.rules.hasFormat12Types });
       } finally {
         slot.leave(outer);
       }
     }
   }
 
+  get #currentPolicy(): AdoptionPolicy {
+    return this.rules.hasFormat12Types ? this.#format12Policy : this.rules.isStrict ? this.policy : this.#format8Policy;
+  }
+
   #detachResult(result: unknown): unknown {
-    return this.rules.isStrict && this.rules.hasDefaultResults ? detachResult(result) : detach(result);
+    const { isStrict, hasFormat12Types, hasDefaultResults } = this.rules;
+    return (isStrict || hasFormat12Types) && hasDefaultResults ? detachResult(result, this.#currentPolicy) : detach(result);
   }
 
   #runDrafted(draft: Transaction, command: (value: unknown) => unknown): unknown {
@@ -234,7 +243,7 @@ export class TrackedValue {
     let isSettled = false;
     try {
       const result = command(expose(this.#root));
-      if (draft.hasStored()) this.#adoptDrafted(draft, recorder, this.rules.isStrict ? this.#strictPolicy : this.policy);
+      if (draft.hasStored()) this.#adoptDrafted(draft, recorder, this.#currentPolicy);
       draft.settleLoans();
       isSettled = recorder.refusesWrites = true;
       return this.#detachResult(result);
@@ -248,7 +257,7 @@ export class TrackedValue {
   /** Completes the writes of a command that threw, because a user's wrapper may catch the error and keep them. */
   #settleAfterThrow(draft: Transaction, recorder: WriteRecorder): void {
     try {
-      if (draft.hasStored()) this.#adoptDrafted(draft, recorder, {});
+      if (draft.hasStored()) this.#adoptDrafted(draft, recorder, this.#currentPolicy);
       draft.settleLoans();
     } catch {
       // The value may still hold outside objects, which no replica could get.
@@ -284,7 +293,8 @@ export class TrackedValue {
     if (usesSubstitutes) COLLECTION_METHODS.replace();
     try {
       const found = query(expose(this.#root));
-      const answer = this.rules.hasDefaultResults ? detachResult(found) : detach(found);
+      const policy = this.rules.hasFormat12Types ? this.#format12Policy : this.policy;
+      const answer = this.rules.hasDefaultResults ? detachResult(found, policy) : detach(found);
       transaction.settleLoans();
       if (transaction.hasChanges) onWrite();
       return answer;

@@ -1,5 +1,6 @@
 import { addExtension } from 'msgpackr';
 import { RefusedError } from '../../errors.js';
+import { usesLegacyTypes } from './legacy-types.js';
 
 /**
  * The MessagePack extension type that msgpackr uses for typed arrays when configured to. Without that configuration it writes garbage for
@@ -28,25 +29,9 @@ const SENDABLE_KINDS = new Set([Uint8Array, ...TYPED_ARRAY_CONSTRUCTORS.values()
 /** Returns the built-in class of a view of any realm. A subclass cannot override it. */
 const kindOfView = (view: ArrayBufferView): string => Reflect.get(TypedArray.prototype, Symbol.toStringTag, view) ?? 'DataView';
 
-let truncates = false;
-
-/**
- * Runs code that must reproduce the encodings of log formats up to 11. In these, a view without a type number is `byteLength` bytes that
- * start with the low byte of each element.
- */
-export const withTruncatedViews = <Result>(run: () => Result): Result => {
-  const outer = truncates;
-  truncates = true;
-  try {
-    return run();
-  } finally {
-    truncates = outer;
-  }
-};
-
 /** Describes a view that MessagePack cannot encode, with the remedy. Returns undefined for any other object. */
 export const describeUnsendable = (value: object): string | undefined =>
-  truncates || !ArrayBuffer.isView(value) || SENDABLE_KINDS.has(kindOfView(value))
+  usesLegacyTypes() || !ArrayBuffer.isView(value) || SENDABLE_KINDS.has(kindOfView(value))
     ? undefined
     : `a ${kindOfView(value)} (convert it to a Float32Array, or to a Uint8Array of its buffer)`;
 
@@ -54,6 +39,7 @@ export const describeUnsendable = (value: object): string | undefined =>
 const isPartlyWritten = (value: object): boolean =>
   ArrayBuffer.isView(value) && value instanceof TypedArray && !(value instanceof Uint8Array && value.byteLength === value.length);
 
+/** In log formats up to 11, a view without a type number is `byteLength` bytes that start with the low byte of each element. */
 const truncate = (view: Uint8Array): Uint8Array => {
   const problem = describeUnsendable(view);
   if (problem !== undefined) throw new RefusedError('NOT_PLAIN_DATA', `the data has ${problem}, which cannot be encoded`);

@@ -25,7 +25,7 @@ const isMarked = (bytes: Uint8Array): boolean => bytes[0] === TREE_MARK;
 const withTreeMark = (bytes: Uint8Array): Uint8Array => withFirstByte(TREE_MARK, bytes);
 
 /** Encodes data that plain MessagePack would alter, such as a `Map`: the byte `TREE_MARK`, followed by the data's lossless tree. */
-const encodeTree = (data: unknown): Uint8Array => withTreeMark(plain.encode(treeOf(plainCopy(data, { omitsMethods: true }).copy).root));
+const encodeTree = (data: unknown): Uint8Array => withTreeMark(plain.encode(treeOf(plainCopy(data).copy, true).root));
 
 const decode = (bytes: Uint8Array): unknown => {
   if (!isMarked(bytes)) return plain.decode(bytes);
@@ -42,10 +42,11 @@ const join = (encoded: readonly Uint8Array[]): Uint8Array =>
 
 TRIMMING_JOINS.set(join, (encoded, trailerBytes) => (hasMarked(encoded) ? undefined : joinTrimmed(encoded, trailerBytes)));
 
-/** Returns a codec for commands or queries that refuses data it would alter. `subject` names the value in error messages. */
-export const argumentCodec = (subject: string): Codec<unknown> => {
+/** Returns a codec for commands or queries that refuses data it would alter. `subject` names the value in error messages. See `encodeSmall` for `isEnvelope`. */
+export const argumentCodec = (subject: string, isEnvelope = false): Codec<unknown> => {
   const encode = (value: unknown, maxBytes?: number): Uint8Array =>
-    encodeSmall(value) ?? (checkSendable(value, subject, maxBytes, 'exact') ? encodeTree(value) : encodeFromAnyRealm(plain, value));
+    encodeSmall(value, isEnvelope) ??
+    (checkSendable(value, subject, maxBytes, 'exact') ? encodeTree(value) : encodeFromAnyRealm(plain, value));
   return {
     encode,
     decode,
@@ -79,13 +80,13 @@ export const withKeys = (codec: Codec<unknown>, options: IdempotencyOptions, nam
 });
 
 /**
- * Returns a codec that preserves plain data exactly, including `Map`, `Set`, `ArrayBuffer`, `-0` and lone surrogates. It refuses other values
- * as `plainData` does. `subject` names the value in error messages.
+ * Returns a codec that preserves the types of `data-types.ts` exactly, and refuses other values as `plainData`
+ * does. `subject` names the value in error messages.
  */
 export const losslessData = (subject: string): Codec<unknown> => ({
   encode(value, maxBytes) {
     checkSendable(value, subject, maxBytes, 'exact');
-    const { root, isPlain } = treeOf(plainCopy(value, { omitsMethods: true }).copy);
+    const { root, isPlain } = treeOf(plainCopy(value).copy, true);
     return isPlain === true ? plain.encode(root) : withTreeMark(plain.encode(root));
   },
   decode,
@@ -94,10 +95,17 @@ export const losslessData = (subject: string): Codec<unknown> => ({
 /** The result codec of values. Callers get lossless results even in log format 7, whose own encoding is lossy. (`lossless-results.ts`) */
 export const EXACT: Codec<unknown> = { ...plain, decode };
 
-/** The default codecs of `replicated` and `state`. */
+/** The default codecs of `state`. */
 export const VALUE_CODECS: StateMachineCodecs = {
   command: argumentCodec('command'),
   query: argumentCodec('query'),
   result: EXACT,
   answer: EXACT,
+};
+
+/** The default codecs of `replicated`, whose calls are arrays of a name and an argument. */
+export const NAMED_CALL_CODECS: StateMachineCodecs = {
+  ...VALUE_CODECS,
+  command: argumentCodec('command', true),
+  query: argumentCodec('query', true),
 };

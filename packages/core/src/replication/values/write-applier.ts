@@ -1,5 +1,6 @@
 import { ArrayView, MAX_ARRAY_LENGTH } from './array-view.js';
 import { append, classify, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
+import { BINARY_TYPES } from './data-types.js';
 import { type Leaf, leafOf, liveImageOf, writeBytes, writeTime } from './leaf-view.js';
 import { ABSENT } from './mutation-digest.js';
 import { RECORD } from './native-container-operations.js';
@@ -9,8 +10,7 @@ import type { RecordView } from './record-view.js';
 import { CollectionTable, Table } from './transactional-container.js';
 import { malformedWrites, OperandReader, Step, Tag } from './write-format.js';
 
-const BINARY_TYPE =
-  /^(?:ArrayBuffer|Buffer|DataView|Uint8ClampedArray|(?:Int|Uint)(?:8|16|32)Array|Float(?:16|32|64)Array|Big(?:Int|Uint)64Array)$/;
+const BINARY_TYPE_NAMES = new Set<string>(BINARY_TYPES);
 
 const isLength = (value: unknown): value is number => typeof value === 'number' && value >>> 0 === value;
 
@@ -24,6 +24,14 @@ const arrayViewOf = (raw: object): ArrayView => {
 const collectionOf = (raw: object): CollectionTable => {
   const table = OwnedObject.tracker(raw)?.table;
   return table instanceof CollectionTable ? table : misfit('an object is not a Map or Set');
+};
+
+const temporalIn = (type: string, text: string): Leaf => {
+  try {
+    return leafOf(type, text);
+  } catch {
+    return malformedWrites(`have a ${type} that this platform cannot create`);
+  }
 };
 
 /** A new container whose contents follow the steps. */
@@ -93,7 +101,7 @@ export class WriteApplier {
       case Step.Bytes: {
         const [offset, bytes] = [input.natural(), input.blob()];
         const image = classify(raw) === 'leaf' ? liveImageOf(raw as Leaf) : 0;
-        if (typeof image === 'number' || offset + bytes.length > image.length) misfit('an object lacks the changed bytes');
+        if (typeof image !== 'object' || offset + bytes.length > image.length) misfit('an object lacks the changed bytes');
         return writeBytes(raw as Leaf, offset, bytes);
       }
       default:
@@ -190,10 +198,12 @@ export class WriteApplier {
         return this.#addNew(ownedLeaf(new Date(input.float())));
       case Tag.Binary: {
         const [type, bytes] = [input.name(), input.blob()];
-        const itemBytes = BINARY_TYPE.test(type) ? Number(/\d+/.exec(type)?.[0] ?? 8) / 8 : Number.NaN;
+        const itemBytes = BINARY_TYPE_NAMES.has(type) ? Number(/\d+/.exec(type)?.[0] ?? 8) / 8 : Number.NaN;
         if (bytes.length % itemBytes !== 0) malformedWrites('have binary data that does not fit its class');
         return this.#addNew(ownedLeaf(leafOf(type, new Uint8Array(bytes))));
       }
+      case Tag.Temporal:
+        return this.#addNew(ownedLeaf(temporalIn(input.name(), input.name())));
       default:
         return input.primitive(tag);
     }

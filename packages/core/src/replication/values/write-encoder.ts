@@ -211,9 +211,10 @@ class WriteEncoder {
   #leaf(leaf: Leaf): void {
     const out = this.#out;
     const image = liveImageOf(leaf);
-    out.byte(typeof image === 'number' ? Tag.Date : Tag.Binary);
+    out.byte(typeof image === 'number' ? Tag.Date : typeof image === 'string' ? Tag.Temporal : Tag.Binary);
     if (typeof image === 'number') return out.float(image);
     out.name(typeOfLeaf(leaf));
-    out.blob(image);
+    if (typeof image === 'string') out.name(image);
+    else out.blob(image);
   }
 }

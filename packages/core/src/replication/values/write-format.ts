@@ -70,6 +70,8 @@ export const Tag = {
   Date: 11,
   /** New binary data. A name for its class and a blob follow. */
   Binary: 12,
+  /** A new object of `Temporal`. Two names follow: its type and its text. */
+  Temporal: 13,
   /** Plus a `Shape`: a new container. Its number of items follows, as a natural. */
   Container: 16,
   /** Plus an integer, up to the tag 255. */

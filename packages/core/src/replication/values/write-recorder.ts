@@ -45,7 +45,7 @@ export const keptPartError = (): TypeError =>
  */
 export class WriteRecorder {
   readonly events: unknown[] = [];
-  /** True while code of the user runs although its command has returned, such as a `toJSON` method. */
+  /** True while code of the user runs although its command has returned, such as a getter. */
   refusesWrites = false;
   #savepoint = 0;
   /** For each outside object that the running command has stored, the position of that write. Its copy takes its place there. */
@@ -127,7 +127,7 @@ export class WriteRecorder {
 
   /** Records a write to `raw`. Throws a `TypeError` if it is refused. */
   write(step: Step, raw: object, key?: unknown, value?: unknown): void {
-    if (this.refusesWrites) throw new TypeError('a getter or toJSON method changed the replicated value. Make the change in the command');
+    if (this.refusesWrites) throw new TypeError('a getter changed the replicated value. Make the change in the command');
     const subject = this.positionOf(raw);
     if (subject < 0 || this.isKept(key) || this.isKept(value)) throw keptPartError();
     // A new object is encoded with its final contents. An outside key is written again once it has been copied.
@@ -152,7 +152,6 @@ export class WriteRecorder {
     const { events } = this;
     const at = this.#outside?.get(outside) ?? REPEATED;
     const isOnlyWrite = at !== REPEATED && events[at + Field.Subject] === this.positionOf(raw) && !isForeign(key);
-    // A `toJSON` method may return an existing object as the copy.
     if (isOnlyWrite && this.canStoreAt(at, copy)) events[at + Field.Value] = copy;
     else this.write(Step.Set, raw, key, copy);
   }

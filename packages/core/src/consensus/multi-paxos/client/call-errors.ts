@@ -1,7 +1,9 @@
 import { MemoryFullError, RefusedError } from '../../../errors.js';
 import { withLinkedFrames } from '../../../replication/bug-stacks.js';
+import type { Codec } from '../../../replication/codec.js';
 import type { Outcome } from '../../../replication/log/batch-encoding.js';
 import { commandThrewError } from '../../../replication/thrown-errors.js';
+import { withLegacyTypes } from '../../../replication/values/legacy-types.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { errorOf } from '../../calls/call-completion.js';
 import type { CommandCall, QueryCall } from '../messages/calls.js';
@@ -18,6 +20,18 @@ export const failureError = (outcome: Outcome, isQuery: boolean, port: Pick<Clie
   if (threw && !isQuery) return commandThrewError(error);
   const why = isQuery ? 'failed' : unkept ? 'unkept' : withheld ? 'withheld' : 'invalid';
   return withLinkedFrames(errorOf(why, utf8.decode(bytes), port), bytes);
+};
+
+/** Explains why the replicas could not decode a command, if it has a type that their log format lacks. Otherwise returns `error`. */
+export const withUnknownType = (error: Error, codec: Codec<unknown>, bytes: Uint8Array): Error => {
+  if (!(error instanceof RefusedError) || error.code !== 'COMMAND_REFUSED') return error;
+  try {
+    const command = codec.decode(bytes);
+    withLegacyTypes(() => codec.encode(command));
+  } catch (refusal) {
+    if (refusal instanceof RefusedError && refusal.code === 'NOT_PLAIN_DATA') return refusal;
+  }
+  return error;
 };
 
 /** Returns the error for a call that certainly had no effect. */

@@ -81,7 +81,7 @@ export interface LeaderStrategies {
    */
   readonly guard?: (leader: Phase2Context) => Guard;
   /** Returns the state to record at the start of a new log, if any. `replicatedLog` provides it, and a protocol only passes it on. */
-  readonly initialState?: (start?: InitialVersion) => InitialSnapshot | undefined;
+  readonly initialState?: (format: number, start?: InitialVersion) => InitialSnapshot | undefined;
   /** @internal Returns the fields of `initial` for a barrier, or undefined unless the state is a value. `replicatedLog` provides it. */
   readonly newFields?: () => Uint8Array | undefined;
   /** @internal Returns true if the state machine is a value whose entries may need drafts. `replicatedLog` provides it. */

@@ -52,7 +52,7 @@ export class BarrierEntryProposer {
     private readonly backlog: Backlog,
     learner: LearnerState,
     found: readonly Entry[],
-    private readonly initialState: (start?: InitialVersion) => InitialSnapshot | undefined = () => undefined,
+    private readonly initialState: (format: number, start?: InitialVersion) => InitialSnapshot | undefined = () => undefined,
     private readonly newFields: () => Uint8Array | undefined = () => undefined,
   ) {
     // A newer format is adopted only once its barrier is executed, or this leader could revive a switch that a deposed leader abandoned.
@@ -146,6 +146,7 @@ export class BarrierEntryProposer {
     const at = { index: this.phase2.next, time: this.leader.stamp() };
     const migrates = this.#version > 1 && hasDrafts(this.#format);
     const initial = this.initialState(
+      this.#format,
       migrates ? { version: this.#version, at, declaration: { secret: drawSecret(context.random), fields: new Uint8Array(0) } } : undefined,
     );
     if (initial === undefined) return false;

@@ -1,4 +1,7 @@
-import { codeOf } from './source-text.js';
+import type { FindLostData } from '../values/adopter.js';
+import { Shape } from '../values/container-contents.js';
+import { lostKeyProblem } from '../values/data-types.js';
+import { codeOf } from '../values/source-text.js';
 
 /** Matches the declaration of a private field of an instance, or what compilers for older targets make of one. */
 const PRIVATE_FIELD = /(?<!\.|\bstatic\s*)#[\p{ID_Continue}$]+\s*[=;}\n]|(?:[pP]rivate(?:Add|Field\w*)\)?|\b_\w+\.set)\(this,/u;
@@ -23,11 +26,30 @@ const inspect = (prototype: object): string | undefined => {
 };
 
 /** Describes an instance whose copy would lack data, with the remedy. Returns undefined for any other object. The caller handles `toJSON`. */
-export const hiddenFieldsOf = (instance: object): string | undefined => {
+const hiddenFieldsOf = (instance: object): string | undefined => {
   const prototype: object | null = Object.getPrototypeOf(instance);
   const problem = problemOf(prototype);
   return (
     problem &&
     `an instance of ${prototype?.constructor?.name || 'a class'} with ${problem} (use a plain object, or give the class a toJSON method)`
   );
+};
+
+/** True if a collection or date has a prototype in addition to its built-in one and `Object.prototype`, in any realm. */
+const isSubclassInstance = (value: object): boolean => {
+  let prototypes = 0;
+  for (let each = Object.getPrototypeOf(value); each !== null; each = Object.getPrototypeOf(each)) prototypes++;
+  return prototypes > 2;
+};
+
+/** The refusals of log format 11, which converts all other instances to their data. */
+export const findLostData: FindLostData = (value, kind) => {
+  const isRecord = kind === Shape.Record || kind === Shape.Dictionary;
+  const hiddenFields = kind === 'instance' || (!isRecord && isSubclassInstance(value)) ? hiddenFieldsOf(value) : undefined;
+  if (hiddenFields !== undefined || kind === 'instance') return hiddenFields && ` is ${hiddenFields}`;
+  const named = isRecord || kind === Shape.SparseArray ? [] : Object.keys(value);
+  const key =
+    named[kind === Shape.Array ? (value as unknown[]).length : 0] ??
+    Object.getOwnPropertySymbols(value).find((symbol) => Object.prototype.propertyIsEnumerable.call(value, symbol));
+  return key === undefined ? undefined : lostKeyProblem(key);
 };

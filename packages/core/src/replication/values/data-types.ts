@@ -1,0 +1,113 @@
+import { areNative } from '../../encoding/native-bytes.js';
+import { isDense, kindOf } from './plain-data.js';
+import { TEMPORAL_TYPES } from './temporal-values.js';
+
+/*
+ * The one list of the objects that values, durable actors, arguments and results may hold, beside all primitives but symbols. Anything else
+ * is refused, so a type that JavaScript gains cannot be converted by accident.
+ */
+
+export const BINARY_TYPES = [
+  'ArrayBuffer',
+  'Buffer',
+  'DataView',
+  'Int8Array',
+  'Uint8Array',
+  'Uint8ClampedArray',
+  'Int16Array',
+  'Uint16Array',
+  'Int32Array',
+  'Uint32Array',
+  'Float16Array',
+  'Float32Array',
+  'Float64Array',
+  'BigInt64Array',
+  'BigUint64Array',
+] as const;
+
+export const DATA_TYPES = ['Object', 'Array', 'Map', 'Set', 'Date', ...BINARY_TYPES, ...TEMPORAL_TYPES] as const;
+export type DataType = (typeof DATA_TYPES)[number];
+
+const TYPE_NAMES = new Set<string>(DATA_TYPES);
+
+/**
+ * Recognizes the `Object.prototype` of any realm, and the temporary prototype of a stored record. Under Jest, `fetch` and `structuredClone`
+ * return objects of another realm.
+ */
+const isObjectPrototype = (prototype: object): boolean =>
+  Object.hasOwn(prototype, 'constructor') && prototype.constructor?.name === 'Object';
+
+/** Returns true for an object that inherits from `Object` alone, or inherits no members at all, like Fastify's `query` and `params`. */
+export const isPlainObject = (value: unknown): value is Record<string, unknown> => {
+  if (typeof value !== 'object' || value === null) return false;
+  let prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype || (prototype !== null && isObjectPrototype(prototype))) return true;
+  // Listing the members of a class such as `Map` is slow, so look for its constructor first.
+  while (prototype !== null && !Object.hasOwn(prototype, 'constructor') && Reflect.ownKeys(prototype).length === 0)
+    prototype = Object.getPrototypeOf(prototype);
+  return prototype === null;
+};
+
+/** The type that each recognized class creates. */
+const TYPES_BY_CLASS = new WeakMap<object, string>();
+
+/** Returns true if `type` is the built-in class `name` of any realm, or has replaced that global, as the `Date` of fake timers does. */
+const isBuiltInClass = (type: unknown, name: string): boolean => {
+  if (typeof type !== 'function') return false;
+  if (TYPES_BY_CLASS.get(type) === name) return true;
+  const path = name.split('.');
+  const isGlobal = type === path.reduce<unknown>((parent, key) => Reflect.get(Object(parent), key), globalThis);
+  if (!isGlobal && !(type.name === path.at(-1) && /\[native code\]\s*\}$/.test(Function.prototype.toString.call(type)))) return false;
+  TYPES_BY_CLASS.set(type, name);
+  return true;
+};
+
+/** Returns the listed type of an object of any realm. Returns undefined for any other object, including an instance of a subclass. */
+export const dataTypeOf = (value: object): DataType | undefined => {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  // Each realm's `Array.prototype` is itself an array, unlike the prototype of a subclass.
+  if (Array.isArray(value)) return Array.isArray(prototype) ? 'Array' : undefined;
+  if (prototype === Object.prototype) return ArrayBuffer.isView(value) ? undefined : 'Object';
+  const kind = kindOf(value);
+  if (kind === 'Object') return isPlainObject(value) && !ArrayBuffer.isView(value) ? 'Object' : undefined;
+  if (kind === 'Uint8Array' && areNative(value as Uint8Array)) return 'Buffer';
+  return TYPE_NAMES.has(kind) && isBuiltInClass(value.constructor, kind) ? (kind as DataType) : undefined;
+};
+
+/**
+ * Describes why an object would not come back as the same type with the same contents, such as ` is a RegExp`. Returns undefined if it
+ * would. The objects within it need their own checks.
+ */
+export const problemOf = (value: object, type = dataTypeOf(value)): string | undefined => {
+  if (type === undefined) return ` is ${describeUnlisted(value)}`;
+  const key = symbolKeyOf(value) ?? (type === 'Object' || ArrayBuffer.isView(value) ? undefined : namedKeyOf(value));
+  return key === undefined ? undefined : lostKeyProblem(key);
+};
+
+export const lostKeyProblem = (key: string | symbol): string =>
+  ` has the key ${String(key)} (symbol keys and the properties of a collection or date are not kept)`;
+
+export const withArticle = (kind: string): string => `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`;
+
+const describeUnlisted = (value: object): string => {
+  const kind = kindOf(value);
+  if (kind === 'Promise') return 'a Promise that was not awaited';
+  if (!TYPE_NAMES.has(kind)) return withArticle(kind);
+  const name: unknown = value.constructor?.name;
+  const what = name === 'Object' ? 'an object with a prototype of its own' : `an instance of ${name || 'a class'}`;
+  return `${what} (convert it to plain data)`;
+};
+
+/** Libraries hide their own marks, which are no data. */
+const symbolKeyOf = (value: object): symbol | undefined => {
+  for (const key of Object.getOwnPropertySymbols(value)) if (Object.prototype.propertyIsEnumerable.call(value, key)) return key;
+  return undefined;
+};
+
+/** Returns a property of a collection or date. The result of a regular expression's match keeps its properties. */
+const namedKeyOf = (value: object): string | undefined => {
+  if (!Array.isArray(value)) return Object.keys(value)[0];
+  // `Object.keys` would create a string for each index.
+  if (Object.hasOwn(value, 'index') || (isDense(value) && Object.values(value).length === value.length)) return undefined;
+  return Object.keys(value).find((key) => String(Number(key) >>> 0) !== key || Number(key) >= value.length);
+};
