@@ -1,5 +1,5 @@
 {{- /* The jobs that keep the members in step with the pods. They ask the nodes, because Argo CD does not support Helm's "lookup". */}}
-{{- define "synod.founds" }}{{ if and .Release.IsInstall .Values.init (not (.Values.restore).cluster) }}true{{ end }}{{ end }}
+{{- define "synod.founds" }}{{ if and .Release.IsInstall (ne (toString .Values.init) "false") (not (.Values.restore).cluster) }}true{{ end }}{{ end }}
 
 {{- define "synod.reconcile" -}}
 activeDeadlineSeconds: {{ mul 2 .Values.startupSeconds }}
