@@ -1,5 +1,4 @@
 import type { Unsubscribable } from 'rxjs';
-import type { Transport } from './transport.js';
 
 /** A node's progress in a swap of transports. */
 export interface TransportSwapStatus {
@@ -22,7 +21,7 @@ export interface TransportSwapStatus {
 export const SWAP: unique symbol = Symbol.for('@synod/core/transport-swap');
 
 /** The node's view of a transport that `swapTransport` has created. */
-export interface TransportSwap {
+export interface TransportSwap<Transport = unknown> {
   /** The transports that the node opens at its step. */
   readonly transports: readonly Transport[];
   readonly listensOnBoth: boolean;
