@@ -68,7 +68,8 @@ export class BatchDrafter {
     keys: KeyRecords | undefined,
   ): DraftedEffects | 'retry' | 'declined' {
     const { parts, at } = this;
-    const attempt = BatchAttempt.of(parts, this.payload, this.#refusals, this.#encodesEach, managed, keys);
+    // A codec may return views, which a command may change. The entry must keep the bytes that its draft refers to.
+    const attempt = BatchAttempt.of(parts, new Uint8Array(this.payload), this.#refusals, this.#encodesEach, managed, keys);
     if (attempt === undefined) return this.isLastResort ? NO_EFFECTS : 'declined';
     this.commandCount = attempt.size;
     attempt.beforeCommand = this.monitor?.beforeCommand;
