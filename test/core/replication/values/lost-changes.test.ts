@@ -24,6 +24,10 @@ describe('a command that writes nothing', () => {
     ['a dictionary with a new key', {}, (value, key) => ({ ...value, [key]: 1 })],
     ['a dictionary without a key', { lamp: 1, pen: 1 }, (value, key) => (({ [key]: _, ...rest }) => rest)(value)],
     ['a longer array', [], (value, item) => [...value, item]],
+    ['a clone under the same name', cart, (value) => (value = structuredClone(value)) && value.items.pop() && value],
+    ['the result of one branch', cart, (value, item) => (item === 'pen' ? value.items.push(item) : { ...value, owner: item })],
+    ['a changed rest', cart, ({ ...next }) => (next.owner = 'bob') && next],
+    ['a later date', { due: new Temporal.PlainDate(2027, 3, 1) }, (value) => ({ ...value, due: value.due.add({ days: 1 }) })],
   ])('is refused if it returns the next state as %s', (_, initial, command) => {
     expect(() => open(initial, command).run('lamp')).toThrow('it returned the next state and changed nothing');
   });
@@ -42,6 +46,54 @@ describe('a command that writes nothing', () => {
   ])('may return %s', (_, initial, command) => {
     const value = open(initial, command);
     expect(value.run('lamp')).toEqual(command(structuredClone(initial), 'lamp'));
+  });
+});
+
+describe('a command that finds nothing to change may return a view of the value', () => {
+  const release = (booking: Untyped) => Object.assign(booking, { isReleased: true });
+  const hold = (value: Untyped, item: string) => value.items.includes(item) || value.items.push(item);
+
+  test.each<Case>([
+    [
+      'without a secret',
+      { name: 'lamp', secret: 'a' },
+      (value, name) => {
+        if (value.name !== name) value.name = name;
+        return { ...value, secret: '***' };
+      },
+    ],
+    [
+      'with a sorted field',
+      { owner: 'ada', items: ['pen', 'lamp'] },
+      ({ items, ...rest }, item) => {
+        if (!items.includes(item)) items.push(item);
+        return { ...rest, items: items.toSorted() };
+      },
+    ],
+    [
+      'with a set as a text',
+      { tags: new Set(['lamp']) },
+      (value, tag) => {
+        if (!value.tags.has(tag)) value.tags.add(tag);
+        return { ...value, tags: [...value.tags].join() };
+      },
+    ],
+    [
+      'as JSON',
+      { holds: new Map(), at: new Date(0) },
+      (value, item) => {
+        value.holds.delete(item);
+        return JSON.parse(JSON.stringify(value));
+      },
+    ],
+    ['with a count', { items: ['lamp'] }, (value, item) => hold(value, item) && { ...value, items: value.items.length }],
+    [
+      'that a callback maps',
+      { items: [{ id: 'pen' }] },
+      ({ items }, id) => ({ items: items.filter((each: Untyped) => each.id === id).map(release) }),
+    ],
+  ])('%s', (_, initial, command) => {
+    expect(open(initial, command).run('lamp')).toEqual(command(structuredClone(initial), 'lamp'));
   });
 });
 
