@@ -1,6 +1,7 @@
+import type { NodeTimeouts } from '@synod/core';
 import { ConfigurationError, ProtocolPart, type ReplicatedClient, type ReplicatesStateMachine, type StateMachinePart } from '@synod/core';
 import { admitted, CallClient, type ClientPort, codecsOf, machineProtocolPart } from '@synod/core/consensus';
-import { checkOf, initialChunksOf, isReplicatedValue, refuseDeadlines, supportedFormatWire } from '@synod/core/internal';
+import { checkOf, initialChunksOf, isReplicatedValue, refuseDeadlines, supportedFormatWire, withNodeRetry } from '@synod/core/internal';
 import { Acceptor } from './acceptor/acceptor.js';
 import { checkKeys, classesOf, KEYS, type Keys, touchedBy, touchedByPayload } from './conflict-keys.js';
 import { statusOf } from './gauges.js';
@@ -8,7 +9,7 @@ import { Leader } from './leader/leader.js';
 import { Learner } from './learner/learner.js';
 import type { AcceptorMessage, Settled } from './messages.js';
 import { type EPaxosSettings, fitToFrameSize, withDefaults } from './options.js';
-import { checkRoles, placementOf } from './placement.js';
+import { checkRoles, type Placement, placementOf } from './placement.js';
 import { StateSalvage } from './state-salvage.js';
 import { acceptorWire, laterLeaderWire, leaderWire, learnerWire, senders } from './wire.js';
 
@@ -42,7 +43,8 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
   const part = machineProtocolPart(machine ?? 'of the group', {
     scope: '@synod/epaxos',
     placement: placementOf,
-    options: (maxFrameBytes: number) => fitToFrameSize(checked, maxFrameBytes),
+    options: (maxFrameBytes: number, _: Placement, timeouts: NodeTimeouts) =>
+      fitToFrameSize(withNodeRetry(checked, settings, timeouts), maxFrameBytes),
     roles: {
       leader: (context, effects, placement, options, replicated) => {
         const { command } = codecsOf(replicated);

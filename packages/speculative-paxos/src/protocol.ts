@@ -1,6 +1,7 @@
+import type { NodeTimeouts } from '@synod/core';
 import { ConfigurationError, type ProtocolPart, type ReplicatedClient, type StateMachinePart } from '@synod/core';
 import { admitted, CallClient, type CallSettled, type ClientPort, codecsOf, machineProtocolPart } from '@synod/core/consensus';
-import { checkOf, refuseDeadlines } from '@synod/core/internal';
+import { checkOf, refuseDeadlines, withNodeRetry } from '@synod/core/internal';
 import { Acceptor } from './acceptor/acceptor.js';
 import { statusOf } from './gauges.js';
 import type { AcceptorMessage } from './messages.js';
@@ -24,7 +25,8 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
   return machineProtocolPart(machine, {
     scope: '@synod/speculative-paxos',
     placement: placementOf,
-    options: (maxFrameBytes: number, { members }: Placement) => fitToFrameSize(checked, maxFrameBytes, members.length),
+    options: (maxFrameBytes: number, { members }: Placement, timeouts: NodeTimeouts) =>
+      fitToFrameSize(withNodeRetry(checked, settings, timeouts), maxFrameBytes, members.length),
     roles: {
       proposer: (context, effects, placement, options) => new Proposer(context, effects, placement, options),
       acceptor: (context, effects, placement, options, replicated) => {

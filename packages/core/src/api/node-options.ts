@@ -1,5 +1,12 @@
 import type { Topology } from '../wiring/topology.js';
 
+/** The timeouts of all groups of a node, in ms. They mean the same as the options of `multiPaxos`. */
+export interface NodeTimeouts {
+  readonly heartbeat?: number;
+  readonly election?: { readonly min?: number; readonly max?: number };
+  readonly retry?: number;
+}
+
 /** Options that identify a node and its cluster. */
 export interface NodeOptions {
   /** This node's id. If `cluster` lists it, the node has the roles given there; otherwise it connects as a client. */
@@ -43,10 +50,12 @@ export interface NodeOptions {
    * while it does not. Ignored for groups of which this node has its own replica.
    */
   readonly readFrom?: string | undefined;
+  /** Timeouts for all groups. A group's own option takes precedence, followed by the variable `SYNOD_TIMEOUTS`. */
+  readonly timeouts?: NodeTimeouts | undefined;
 }
 
 /** Options for a node that is to join a running cluster as a member or, if it has no storage, as a client. */
-export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark' | 'readFrom' | 'init'> {
+export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark' | 'readFrom' | 'init' | 'timeouts'> {
   /**
    * Addresses of members, as their transports report them (`reachedAt`). One is enough; list several in case one is down. The node fetches
    * the cluster's configuration from them and stores it, so later starts need none of these addresses. Then call `node.members.change({ add:
@@ -58,4 +67,4 @@ export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark
 }
 
 /** The public names of `NodeOptions` and `JoinOptions`. */
-export const NODE_OPTION_NAMES = ['self', 'cluster', 'name', 'join', 'joins', 'seeds', 'init', 'remark', 'readFrom'];
+export const NODE_OPTION_NAMES = ['self', 'cluster', 'name', 'join', 'joins', 'seeds', 'init', 'remark', 'readFrom', 'timeouts'];

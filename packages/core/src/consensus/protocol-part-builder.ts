@@ -4,6 +4,7 @@ import type { Effects } from '../actor/effect.js';
 import type { Message } from '../actor/envelope.js';
 import { react } from '../actor/react.js';
 import type { Role } from '../actor/role.js';
+import type { NodeTimeouts } from '../api/node-options.js';
 import { ConfigurationError } from '../errors.js';
 import type { ReplicatedClient } from '../replication/client-types-and-errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
@@ -31,10 +32,10 @@ export interface ProtocolParts<Name extends string, Placement, Options, Client, 
   /** Returns the role placement. `quorums` is the group's quorum rule, if it has one. Throws `ConfigurationError` (`BAD_QUORUMS`). */
   placement(topology: Topology, quorums?: Quorums, joins?: boolean): Placement;
   /**
-   * Returns the protocol's options, with size limits adjusted so that messages fit `maxFrameBytes`. Throws `ConfigurationError`
-   * (`BAD_OPTION`).
+   * Returns the protocol's options, with size limits adjusted so that messages fit `maxFrameBytes`. `timeouts` are the node's defaults
+   * for all groups. Throws `ConfigurationError` (`BAD_OPTION`).
    */
-  options(maxFrameBytes: number, placement: Placement): Options;
+  options(maxFrameBytes: number, placement: Placement, timeouts: NodeTimeouts): Options;
   /**
    * Adapts the assignment of roles to nodes (placement) for a group that inherits its membership from another group. That group then sends
    * each membership change to every role, as a `MembershipUpdate`.
@@ -107,7 +108,10 @@ const binding = <Name extends string, Placement, Options, Client, More extends r
       })
       .inSingletonScope();
     bind(OPTIONS)
-      .toDynamicValue((node) => fitLimits(node.get(LIMITS), (maxFrameBytes) => parts.options(maxFrameBytes, node.get(PLACEMENT))))
+      .toDynamicValue((node) => {
+        const { timeouts = {} } = node.get(NODE_IDENTITY);
+        return fitLimits(node.get(LIMITS), (maxFrameBytes) => parts.options(maxFrameBytes, node.get(PLACEMENT), timeouts));
+      })
       .inSingletonScope();
     for (const name of names)
       bind(actors[name]).toDynamicValue((node) => {

@@ -45,6 +45,7 @@ import { JOIN_POLICY, joinPolicyOf } from '../wiring/join-policy.js';
 import { loadParts } from '../wiring/load-parts.js';
 import { localReplicaPolicyOf } from '../wiring/local-replica.js';
 import { MACHINE_RESOLVED, PREPARE_MACHINE } from '../wiring/machine-bindings.js';
+import { nodeTimeoutsOf } from '../wiring/node-timeouts.js';
 import { parentAmong } from '../wiring/parent-container.js';
 import { PROTOCOL } from '../wiring/protocol.js';
 import { get, missing, one, preload, withConfigurationErrors } from '../wiring/resolve-dependencies.js';
@@ -126,7 +127,9 @@ export function* deploymentOf(
   const clientSource = bindClients(scope, parts);
   const isGivenStorage = container.isBound(STORAGE);
   // A node that joins by address and has no storage is a client.
-  const identity = given.join !== undefined && !isGivenStorage ? { ...given, joins: false } : given;
+  const isJoiningClient = given.join !== undefined && !isGivenStorage;
+  const timeouts = nodeTimeoutsOf(container, given.timeouts);
+  const identity = { ...given, ...(isJoiningClient && { joins: false }), ...(timeouts && { timeouts }) };
   container.bind(NODE_IDENTITY).toConstantValue(identity);
   yield* bindDefaults(container, parentAmong(parts), identity);
   const transport: Transport = yield* resolveSingleton(

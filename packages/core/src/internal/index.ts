@@ -31,6 +31,7 @@ export { type DigestMessage, ExecutionDigests } from '../consensus/execution-dig
 export { lowerMedian } from '../consensus/log-clock.js';
 export { placeOfLog } from '../consensus/log-executor.js';
 export { refuseFastVote, refuseUnguardedFastVotes } from '../consensus/multi-paxos/acceptor/refuse-fast-vote.js';
+export { defineInjectedStrategy } from '../consensus/multi-paxos/leader/injected-strategies.js';
 export type { ResumeLearnerFeed } from '../consensus/multi-paxos/messages/acceptor.js';
 export { extendedMessage } from '../consensus/multi-paxos/messages/any-role.js';
 export type { CatchUpResponse, Decided } from '../consensus/multi-paxos/messages/learner.js';
@@ -63,6 +64,7 @@ export { type BackupPart, encodeBackup, FILE_HEADER_BYTES as BACKUP_HEADER_BYTES
 export { sameBytes } from '../encoding/byte-reader-writer.js';
 export { crc32 } from '../encoding/crc32.js';
 export { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
+export { PluginCodec } from '../encoding/plugin-codec.js';
 export { MemoryBudget } from '../memory/memory-budget.js';
 export { NativeMemory } from '../memory/native-memory.js';
 export { systemMemoryBytes } from '../memory/system-memory.js';
@@ -122,5 +124,6 @@ export { OPEN_ACCESS, type OpenAccess } from '../transport/open-access.js';
 export { SECRETS } from '../transport/secrets-key.js';
 export { SCOPE } from '../wiring/container-scope.js';
 export { EXTRA_SNAPSHOT_PAUSE, STATE_MACHINES, SUSPENDED_TIME, type SuspendedTime } from '../wiring/injection-tokens.js';
+export { withNodeRetry } from '../wiring/node-timeouts.js';
 export { checkOwnDirectory, createDurableDirectory, otherSpellingOf, syncDirectory } from '../wiring/state-directories.js';
 export { wrapProtocol } from '../wiring/wrap-protocol.js';

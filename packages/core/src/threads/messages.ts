@@ -1,6 +1,7 @@
 import type { RecoveredRole } from '../actor/actor.js';
 import type { Logger } from '../actor/logger.js';
 import type { Tracing } from '../actor/tracer.js';
+import type { NodeTimeouts } from '../api/node-options.js';
 import type { ThreadUsage } from '../memory/memory-budget.js';
 import type { RoleGauges } from '../status/role-gauges.js';
 import type { TransportCapabilities } from '../transport/transport.js';
@@ -28,6 +29,7 @@ export interface CloneableNodeIdentity {
   readonly changed?: readonly string[] | undefined;
   readonly lostGroups?: ReadonlySet<string> | undefined;
   readonly addedGroups?: ReadonlySet<string> | undefined;
+  readonly timeouts?: NodeTimeouts | undefined;
 }
 
 /** A dependency-injection token in a form that can be sent to another thread: a string, or the key of a `Symbol.for` symbol. */

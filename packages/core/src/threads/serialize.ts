@@ -24,8 +24,8 @@ export const envelopeOf = (addresses: AddressBook, { from, to, message }: CrossT
 });
 
 export const plainIdentity = (identity: NodeIdentity): CloneableNodeIdentity => {
-  const { self, cluster, topology, joins = false, quorumsAtFirst, changed, lostGroups, addedGroups } = identity;
-  return { self, cluster, nodes: foundersOf(topology), joins, quorumsAtFirst, changed, lostGroups, addedGroups };
+  const { self, cluster, topology, joins = false, quorumsAtFirst, changed, lostGroups, addedGroups, timeouts } = identity;
+  return { self, cluster, nodes: foundersOf(topology), joins, quorumsAtFirst, changed, lostGroups, addedGroups, timeouts };
 };
 
 export const identityOf = ({ nodes, quorumsAtFirst, changed, ...identity }: CloneableNodeIdentity): NodeIdentity => ({

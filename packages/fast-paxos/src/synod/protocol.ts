@@ -1,7 +1,7 @@
-import type { ProtocolPart, SynodClient } from '@synod/core';
+import type { NodeTimeouts, ProtocolPart, SynodClient } from '@synod/core';
 import { admitted } from '@synod/core/consensus';
 import type { ProtocolStatus } from '@synod/core/internal';
-import { checkedCodec, fitted, owningBallots, protocolPart } from '@synod/core/internal';
+import { checkedCodec, fitted, owningBallots, protocolPart, withNodeRetry } from '@synod/core/internal';
 import { decreeClient } from '@synod/core/synod';
 import { crashesTolerated } from '../quorums.js';
 import { Acceptor } from './acceptor.js';
@@ -9,7 +9,7 @@ import { Coordinator } from './coordinator.js';
 import { Learner } from './learner.js';
 import type { AcceptorMessage, CoordinatorMessage } from './messages.js';
 import { check, type FastSynodSettings, withDefaults } from './options.js';
-import { checkRoles, NAME, placementOf } from './placement.js';
+import { checkRoles, NAME, type Placement, placementOf } from './placement.js';
 import { Proposer } from './proposer.js';
 import { acceptorWire, coordinatorWire, learnerWire, proposerWire, senders } from './wire.js';
 
@@ -26,7 +26,8 @@ export const fastSynod = <Value>(settings: FastSynodSettings<Value> = {}): Proto
   return protocolPart({
     scope: '@synod/fast-paxos/synod',
     placement: placementOf,
-    options: (maxFrameBytes: number) => fitted(options, settings as FastSynodSettings<never>, maxFrameBytes, check),
+    options: (maxFrameBytes: number, _: Placement, timeouts: NodeTimeouts) =>
+      fitted(withNodeRetry(options, settings, timeouts), settings as FastSynodSettings<never>, maxFrameBytes, check),
     roles: {
       coordinator: (...given) => owningBallots<CoordinatorMessage>(new Coordinator(...given)),
       acceptor: (...given) => admitted<AcceptorMessage>(new Acceptor(...given)),

@@ -1,8 +1,10 @@
+import type { NodeTimeouts } from '../../api/node-options.js';
 import { ConfigurationError } from '../../errors.js';
 import { type Codec, msgpack } from '../../replication/codec.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
 import type { ProtocolStatus } from '../../status/closed-status.js';
 import type { ProtocolPart } from '../../wiring/group.js';
+import { withNodeRetry } from '../../wiring/node-timeouts.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { admitted } from '../enrolment/voter-admission.js';
 import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
@@ -13,7 +15,7 @@ import { RequestRouter } from './client/request-router.js';
 import type { AcceptorMessage, Settled } from './messages.js';
 import { BUILT_IN, BUILT_IN_CHANGES, type NamedChange, type NamedQuery, versionedValue } from './named-changes.js';
 import { fitToFrameSize, type RegisterOptions, type RegisterSettings, withDefaults } from './options.js';
-import { placementOf } from './placement.js';
+import { type Placement, placementOf } from './placement.js';
 import { type Lookup, Proposer } from './proposer/proposer.js';
 import { acceptorWire, callerWire, laterWire, proposerWire, senders } from './wire.js';
 
@@ -49,7 +51,8 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
     scope: '@synod/core/register',
     placement: placementOf,
     following: (placement) => ({ ...placement, follows: true }),
-    options: (maxFrameBytes: number) => fitToFrameSize(options, settings, maxFrameBytes),
+    options: (maxFrameBytes: number, _: Placement, timeouts: NodeTimeouts) =>
+      fitToFrameSize(withNodeRetry(options, settings, timeouts), settings, maxFrameBytes),
     roles: {
       caller: (...args) => new RequestRouter(...args),
       proposer: (context, effects, placement, options) =>

@@ -1,5 +1,7 @@
+import type { NodeTimeouts } from '../../api/node-options.js';
 import type { ProtocolStatus } from '../../status/closed-status.js';
 import type { ProtocolPart } from '../../wiring/group.js';
+import { withNodeRetry } from '../../wiring/node-timeouts.js';
 import type { Topology } from '../../wiring/topology.js';
 import { admitted } from '../enrolment/voter-admission.js';
 import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
@@ -10,7 +12,7 @@ import { decreeClient, type SynodClient } from './client/decree-client.js';
 import { Learner } from './learner/learner.js';
 import type { AcceptorMessage } from './messages.js';
 import { checkedCodec, checkedLearning, fitted, type SynodSettings, withDefaults } from './options.js';
-import { checkRoles, placementOf } from './placement.js';
+import { checkRoles, type Placement, placementOf } from './placement.js';
 import { enrolledProposer } from './proposer/durable-proposer.js';
 import { acceptorWire, laterWire, learnerWire, proposerWire, senders } from './wire.js';
 
@@ -38,7 +40,8 @@ export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodC
     scope: '@synod/core/synod',
     placement: (topology: Topology, quorums?: Quorums, joins?: boolean) => placementOf(topology, learning, quorums, joins),
     following: (placement) => ({ ...placement, follows: true }),
-    options: (maxFrameBytes: number) => fitted(options, settings, maxFrameBytes),
+    options: (maxFrameBytes: number, _: Placement, timeouts: NodeTimeouts) =>
+      fitted(withNodeRetry(options, settings, timeouts), settings, maxFrameBytes),
     roles: {
       proposer: enrolledProposer,
       acceptor: (...args) => admitted<AcceptorMessage>(new Acceptor(...args)),
