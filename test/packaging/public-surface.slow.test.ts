@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from './checkout.js';
 
-const MAX_PUBLIC_NAMES = 900;
+const MAX_PUBLIC_NAMES = 910;
 const MAX_ROOT_NAMES = 220;
 
 const { readExports } = (await import(new URL('../../scripts/website/exports.js', import.meta.url).href)) as {

@@ -9,6 +9,7 @@ export type {
   Report,
   Restored,
 } from '../consensus/simulation-observer-types.js';
+export { compareLatency } from './compare-latency.js';
 export { always, between, type Delay } from './delay-distributions.js';
 export { appliedTwice } from './determinism-check.js';
 export type { DiskLatency } from './disk-operation-types.js';
@@ -31,6 +32,7 @@ export { type ChangingMembers, following, MembershipTracker } from './invariants
 export { exactlyOnce } from './invariants/exactly-once.js';
 export { linearizableList } from './invariants/linearizable-list.js';
 export { logInvariants, multiPaxosInvariants } from './invariants/multi-paxos/index.js';
+export type { Caller, Latency, LatencyComparison, LatencyResult } from './latency-types.js';
 export type { CheckOptions } from './linearizability/check.js';
 export type { Invocation } from './linearizability/history-format.js';
 export type { Model, Step } from './linearizability/model.js';

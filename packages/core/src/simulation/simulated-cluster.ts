@@ -4,7 +4,7 @@ import type { Node } from '../api/node.js';
 import type { Invariant, Operation } from '../consensus/simulation-observer-types.js';
 import { ConfigurationError } from '../errors.js';
 import { createNode } from '../node/create-node.js';
-import type { ActorWithClient } from '../node/user-actors/actor-part.js';
+import { Replicated } from '../replicated/replicated.js';
 import type { Group } from '../wiring/group.js';
 import { type GroupLike, groupOf } from '../wiring/group-like.js';
 import { Clients } from './clients.js';
@@ -45,7 +45,7 @@ export class SimulatedCluster<Client> {
   readonly world: World;
   readonly clients: Clients<Client>;
   readonly #coverage: Record<string, number> = {};
-  readonly #groups = new WeakMap<Node, Group<Client> | ActorWithClient<Client> | CompositePart<Client>>();
+  readonly #clientsByNode = new WeakMap<Node, () => Client>();
   readonly layout: RoleLayout;
   /** The machines that faults hit and clients use. The world and the clients share this list. */
   readonly #nodes: string[];
@@ -81,8 +81,8 @@ export class SimulatedCluster<Client> {
     this.clients = new Clients(this.world, { ...load, workload, nodes, acceptsRequests, of: this.of, think });
   }
 
-  /** Returns the simulated group's client API, `node.of(group)`, on the node that currently runs on the given machine. */
-  readonly of = ({ node }: Pick<Host, 'node'>): Client => (node as Node).of(this.#groups.get(node as Node) as Group<Client>);
+  /** Returns the simulated group's client API, `node.of(part)`, on the node that currently runs on the given machine. */
+  readonly of = ({ node }: Pick<Host, 'node'>): Client => this.#clientsByNode.get(node as Node)?.() as Client;
 
   /**
    * Boots the nodes and calls `scenario`, which drives the simulation. Then checks that all nodes converge and respond, and returns the
@@ -226,13 +226,17 @@ export class SimulatedCluster<Client> {
       ...(besides?.(nodeParts) ?? []),
       ...(threads === 0 ? [] : [simulatedThreads(threads, group, ...instrumentation)]),
     );
-    this.#groups.set(node, isComposite(part) ? part : group);
+    let valueClient: Client | undefined;
+    this.#clientsByNode.set(node, () => {
+      const client = node.of(isComposite(part) ? (part as CompositePart<Client>) : (group as Group<Client>));
+      return part instanceof Replicated ? (valueClient ??= (part as Replicated<Client>).clientOf(client as never)) : client;
+    });
     return node;
   }
 }
 
-const groupIn = <Client>(part: GroupLike<Client> | CompositePart<Client>): Group<Client> =>
-  'innerGroup' in part ? (part.innerGroup as Group<Client>) : groupOf(part);
+const groupIn = <Client>(part: GroupLike<Client> | Replicated<Client> | CompositePart<Client>): Group<Client> =>
+  'innerGroup' in part ? (part.innerGroup as Group<Client>) : groupOf(part as GroupLike<Client>);
 
 /** Returns the verdict on a history that ended with `error`. Rethrows an error of the simulator itself. */
 const verdictFor = (error: unknown, world: World): Verdict => {

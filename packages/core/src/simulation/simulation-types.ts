@@ -3,6 +3,7 @@ import type { CompositePart } from '../api/composite-part.js';
 import type { Quorums } from '../consensus/quorum.js';
 import type { Coverage, Invariant, Operation } from '../consensus/simulation-observer-types.js';
 import type { ActorWithClient } from '../node/user-actors/actor-part.js';
+import type { Replicated } from '../replicated/replicated.js';
 import type { Phrasebook } from '../tracing/message-templates.js';
 import type { Group } from '../wiring/group.js';
 import type { GroupLike } from '../wiring/group-like.js';
@@ -120,7 +121,7 @@ export type SimulationOptions<Client> = Subject<Client> & History;
 
 /** Like `SimulationOptions`, but `group` may also return `replicated({ … })`, `durableActors({ … })` or a user actor instead of a group. */
 export type PartSimulationOptions<Client> = Omit<SimulationOptions<Client>, 'group'> & {
-  readonly group: (parts: NodeParts) => GroupLike<Client> | ActorWithClient<Client> | CompositePart<Client>;
+  readonly group: (parts: NodeParts) => GroupLike<Client> | Replicated<Client> | ActorWithClient<Client> | CompositePart<Client>;
 };
 
 /**

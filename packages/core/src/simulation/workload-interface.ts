@@ -2,7 +2,7 @@ import type { Observable } from 'rxjs';
 import type { Invocation } from './linearizability/history-format.js';
 import type { SeededRandom } from './seeded-random.js';
 
-/** Defines the operations of simulated clients. `Client` is the type that `node.of(group)` returns. */
+/** Defines the operations of simulated clients. `Client` is the type that `node.of` returns for the group or value. */
 export interface Workload<Client> {
   /** Draws a client's next operation. `id` is unique in the run. */
   next(random: SeededRandom, id: string): Invocation;
