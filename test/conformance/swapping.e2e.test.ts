@@ -1,7 +1,7 @@
 import { colocated, group, multiPaxos, quorums, type RunningNode, topology } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { DEPLOYMENTS, type Deployment } from '../../examples/topologies/src/deployments.js';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../support/counters.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { byTier } from '../support/tier.js';

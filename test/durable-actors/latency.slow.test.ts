@@ -1,9 +1,9 @@
 import { multiPaxos, replicated } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
 import { actorContext, DurableActor, durableActors, history } from '@synod/durable-actors';
-import { fastPaxos } from '@synod/fast-paxos';
 import type { Observable } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
 /** Frames and disks take no time but one tick of the virtual clock, so any longer wait is for a timer. The shortest timer has 1 ms. */

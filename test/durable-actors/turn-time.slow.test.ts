@@ -1,8 +1,8 @@
 import { between } from '@synod/core/internal/simulation';
 import { calm } from '@synod/core/simulation';
 import { actorContext, DurableActor, durableActors } from '@synod/durable-actors';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { EPOCH_MS } from '../support/virtual-cluster.js';
 import { ActorCluster } from './actor-cluster.js';
 

@@ -11,16 +11,17 @@ import { byTier } from '../support/tier.js';
 
 const EXAMPLES = fileURLToPath(new URL('../../examples/', import.meta.url));
 const ADDRESS = /127\.0\.0\.1:\d+/g;
+const NODES = [...'abcd'];
 const POLL = { interval: 500 };
 
-/** Copies the compiled programs of the guide's last page, with free ports. Returns their folder, and the operator ports of a, b and c. */
+/** Copies the compiled programs of the guide's last page, with free ports. Returns their folder, and the operator ports of the nodes. */
 const copyPrograms = async (directory: string) => {
   const [source, copy] = [join(EXAMPLES, 'fast-paxos-plugin'), join(directory, 'example')];
   for (const name of ['dist', 'package.json']) cpSync(join(source, name), join(copy, name), { recursive: true });
   symlinkSync(join(EXAMPLES, 'node_modules'), join(directory, 'node_modules'));
   symlinkSync(join(source, 'node_modules'), join(copy, 'node_modules'));
-  const [folder, free] = [join(copy, 'dist/trial'), await freeAddresses(9)];
-  const operators = free.slice(0, 3);
+  const [folder, free] = [join(copy, 'dist/trial'), await freeAddresses(3 * NODES.length)];
+  const operators = free.slice(0, NODES.length);
   for (const file of [join(folder, 'node.js'), join(folder, 'transport.js')]) {
     const text = readFileSync(file, 'utf8').replace(ADDRESS, () => free.shift()!);
     writeFileSync(file, text);
@@ -40,13 +41,13 @@ test.each(byTier(['ZeroMQ'], ['ZeroMQ', 'NATS']))(
     const { folder, operators } = await copyPrograms(cluster.directory);
     const run = (name: string, ...args: string[]): Program =>
       cluster.spawn([process.execPath, join(folder, name), ...args], environment, cluster.directory);
-    const nodes = new Map(cluster.ids.map((id) => [id, run('node.js', id, 'classic')]));
+    const nodes = new Map(NODES.map((id) => [id, run('node.js', id, 'classic')]));
     const clients = [run('client.js')];
 
     const get = (path: string) => Promise.all(operators.map((address) => fetch(`http://${address}${path}`).then((reply) => reply.text())));
     const statuses = async (): Promise<GroupStatus[]> =>
       (await get('/status')).map((text) => (JSON.parse(text) as NodeStatus).groups.actors!);
-    const allReady = () => expect.poll(() => get('/readyz'), POLL).toEqual(Array(3).fill(expect.stringMatching(/^ok/)));
+    const allReady = () => expect.poll(() => get('/readyz'), POLL).toEqual(Array(NODES.length).fill(expect.stringMatching(/^ok/)));
     /** Rejects if a client has ended, which it does on a failed call or a wrong count. */
     const moreWrites = () => Promise.all(clients.map((client) => client.prints('writes checked', client.output.length)));
 
@@ -61,7 +62,7 @@ test.each(byTier(['ZeroMQ'], ['ZeroMQ', 'NATS']))(
       }
     };
     const untilActive = async (activeProtocol: string, activeQuorums: string): Promise<void> => {
-      await expect.poll(statuses, POLL).toMatchObject(Array(3).fill({ activeProtocol, activeQuorums }));
+      await expect.poll(statuses, POLL).toMatchObject(Array(NODES.length).fill({ activeProtocol, activeQuorums }));
       await moreWrites();
     };
 
@@ -69,12 +70,12 @@ test.each(byTier(['ZeroMQ'], ['ZeroMQ', 'NATS']))(
     await allReady();
     await moreWrites();
 
-    await roll('fast', 'cba');
+    await roll('fast', 'dcba');
     await untilActive('fastPaxos', 'fastMajority');
 
     clients.push(run('client.js', 'home'));
     await moreWrites();
-    await roll('home', 'bac');
+    await roll('home', 'bacd');
     await untilActive('fastPaxos', 'fastSets');
     // The writes of two clients collide, and would keep the fast path closed.
     expect(await clients.pop()!.kill()).toBeNull();
@@ -84,7 +85,7 @@ test.each(byTier(['ZeroMQ'], ['ZeroMQ', 'NATS']))(
     await expect.poll(statuses, POLL).toContainEqual(expect.objectContaining({ fast: true }));
     await moreWrites();
 
-    await roll('classic', 'abc');
+    await roll('classic', 'abcd');
     await moreWrites();
     // The second round begins after the roll, and so checks every counter.
     await moreWrites();

@@ -1,6 +1,7 @@
 import { colocated, group, multiPaxos, quorums, state, synod } from '@synod/core';
-import { fastMajority, fastPaxos, fastSynod } from '@synod/fast-paxos';
+import { fastMajority, fastSynod } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
 const singleNode = (): VirtualCluster => new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();

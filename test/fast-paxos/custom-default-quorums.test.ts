@@ -1,8 +1,9 @@
 import { group } from '@synod/core';
 import { replicatedLog } from '@synod/core/multi-paxos';
-import { fastMajority, fastPaxosLog, twoThirds } from '@synod/fast-paxos';
+import { fastMajority, twoThirds } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { fastQuorumsOf } from '../../packages/fast-paxos/src/quorums.js';
+import { fastPaxosLog } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../support/counters.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 

@@ -1,7 +1,7 @@
 import { colocated, type Group, group, multiPaxos, type ReplicatedClient, state, type Topology, topology } from '@synod/core';
 import { always, calm, quickDisk } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
 const ONE_WAY_MS = 5;

@@ -1,6 +1,7 @@
 import { type Part, quorums, replicated } from '@synod/core';
-import { fastMajority, fastPaxos } from '@synod/fast-paxos';
+import { fastMajority } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
 const NODES = ['a', 'b', 'c'];

@@ -17,11 +17,11 @@ import { ACCEPTOR, plugin, type RoleActor, type RoleContext } from '@synod/core/
 import { always, calm } from '@synod/core/simulation';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos, twoThirds } from '@synod/fast-paxos';
+import { twoThirds } from '@synod/fast-paxos';
 import { sqliteDatabase } from '@synod/sqlite';
 import { from, lastValueFrom, map, merge, timer, toArray } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { textOf } from '../docs/blocks.js';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { constantPart } from '../support/part.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
@@ -62,7 +62,6 @@ const PRODUCTS: Readonly<Record<string, (protocol: Protocol, ...parts: Part[]) =
 };
 
 const DELAY_MS = 30;
-const WRITES = 10;
 
 const start = async ({ part, prepare }: Product): Promise<VirtualCluster> => {
   const cluster = new VirtualCluster({ parts: [part], network: { ...calm, delay: always(DELAY_MS) } });
@@ -72,41 +71,7 @@ const start = async ({ part, prepare }: Product): Promise<VirtualCluster> => {
   return cluster;
 };
 
-/** Returns the mean latency in message delays of `WRITES` writes by each of the nodes, which write concurrently. */
-const meanDelays = async (cluster: VirtualCluster, product: Product, nodes: readonly string[]): Promise<number> => {
-  const round = async (): Promise<number> => {
-    let totalMs = 0;
-    const callerOn = async (node: string): Promise<void> => {
-      for (let i = 0; i < WRITES; i++) {
-        const before = cluster.scheduler.now();
-        await product.write(cluster.node(node), `${node}${i}`);
-        totalMs += cluster.scheduler.now() - before;
-      }
-    };
-    await cluster.settle(Promise.all(nodes.map(callerOn)));
-    return totalMs / (nodes.length * WRITES) / DELAY_MS;
-  };
-  // The first round opens the sessions, and creates the keys.
-  await round();
-  return round();
-};
-
-describe.each(Object.entries(PRODUCTS))('%s', (name, create) => {
-  test('takes as many message delays under each protocol as the manual states', async () => {
-    const [lone, concurrent]: [number[], number[]] = [[], []];
-    for (const protocol of [multiPaxos(), fastPaxos()]) {
-      const product = create(protocol);
-      const cluster = await start(product);
-      lone.push(await meanDelays(cluster, product, [cluster.follower()]));
-      concurrent.push(await meanDelays(cluster, product, cluster.running));
-      cluster.stop(...cluster.running);
-    }
-    const measured = [...lone, ...concurrent];
-    const row = textOf('docs/apps/choose-a-protocol.md').split(`\n| ${name} | `)[1]?.split(' |\n')[0] ?? '';
-    // The means shift slightly with the timing of heartbeats, so they must match to half a delay.
-    expect(row.split(' | ').map(Number)).toEqual(measured.map((delays) => expect.closeTo(delays, 0)));
-  });
-
+describe.each(Object.entries(PRODUCTS))('%s', (_, create) => {
   test('passes further parts to its group, and refuses its data under another protocol', async () => {
     const acceptors = new Set<string>();
     const acceptor: RoleActor = (mailbox$, context, builtIn) => {

@@ -1,10 +1,11 @@
 import { group, MemoryStorage, majority, memoryStorage, multiPaxos, type Part, quorums, readData, restoreNode, state } from '@synod/core';
 import { election, type MultiPaxosSettings } from '@synod/core/multi-paxos';
 import { always } from '@synod/core/simulation';
-import { fastMode, fastPaxos } from '@synod/fast-paxos';
+import { fastMode } from '@synod/fast-paxos';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VotingState } from '../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
 import { completenessText } from '../../packages/run/src/restore-text.js';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { follow } from '../support/follow.js';
 import { settingsFor } from '../support/legacy-format.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';

@@ -1,6 +1,6 @@
 import { group } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../support/counters.js';
 import { follow } from '../support/follow.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';

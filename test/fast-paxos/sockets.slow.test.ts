@@ -10,11 +10,11 @@ import {
   startNode,
   state,
 } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { zmqTransport } from '@synod/transport-zmq';
 import { filter, firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { farAway } from '../../examples/fast-paxos-plugin/src/latency/far-away.js';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { freePeers } from '../transport-zmq/support.js';
 
 /** Much longer than the time that a node needs to process a message. */
@@ -84,9 +84,9 @@ describe(`over ZeroMQ's sockets, ${ONE_WAY_MS} ms from node to node`, () => {
     }
   };
 
-  test('a command from a follower takes four message delays in Multi-Paxos, and two in Fast Paxos', async () => {
+  test('a command from a follower of three takes two message delays in Multi-Paxos, and on the fast path', async () => {
     const opened = ({ status$ }: RunningNode) => firstValueFrom(status$.pipe(filter(({ groups }) => groups.fast?.fast === true)));
-    expect(await commands(4, classic, async () => {})).toBe(4);
+    expect(await commands(2, classic, async () => {})).toBe(2);
     expect(await commands(2, fast, opened)).toBe(2);
   });
 

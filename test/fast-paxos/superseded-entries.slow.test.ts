@@ -1,6 +1,6 @@
 import { type Group, group, multiPaxos, type Part, state } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { follow } from '../support/follow.js';
 import { settingsFor } from '../support/legacy-format.js';
 import { EPOCH_MS, VirtualCluster } from '../support/virtual-cluster.js';

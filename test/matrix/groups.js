@@ -80,7 +80,7 @@ const onDisk = () => {
 const SMALL_LOG = { snapshot: { slots: 8 }, tail: 2 };
 const PROTOCOLS = {
   multiPaxos: (machine) => [multiPaxos(SMALL_LOG), machine],
-  fastPaxos: (machine) => [fastPaxos(SMALL_LOG), machine],
+  fastPaxos: (machine) => [fastPaxos({ ...SMALL_LOG, fast: { collisions: 0.25 } }), machine],
   epaxos: (machine) => [epaxos(machine, undefined, { snapshot: 8, confirm: false })],
   speculativePaxos: (machine) => [speculativePaxos(machine, { tail: 2, confirm: false })],
 };

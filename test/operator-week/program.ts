@@ -11,8 +11,9 @@ import {
   weighted,
 } from '@synod/core';
 import { election, replicatedLog } from '@synod/core/multi-paxos';
-import { type FastQuorums, fastCounts, fastMajority, fastPaxos, fastSets, twoThirds } from '@synod/fast-paxos';
+import { type FastQuorums, fastCounts, fastMajority, fastSets, twoThirds } from '@synod/fast-paxos';
 import type { QuorumRule } from '../../packages/core/src/replication/log/membership.js';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import type { GroupSpec, ProtocolEdit, QuorumShape } from './history.js';
 
 const SHORT_LOG = { snapshot: { slots: 8 }, tail: 2 };

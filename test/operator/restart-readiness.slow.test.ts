@@ -1,7 +1,7 @@
 import { colocated, multiPaxos, type Topology, topology } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { costlyCounter, LoadedCluster } from '../support/loaded-cluster.js';
 
 const ALL = ['proposer', 'leader', 'acceptor', 'learner'];

@@ -39,7 +39,7 @@ class Account extends DurableActor {
 const bank = durableActors({ actors: { Account }, ...(onDisk && { onDisk }) });
 const tickets = replicated({
   name: 'tickets',
-  protocol: (await load('fast-paxos')).fastPaxos(),
+  protocol: (await load('fast-paxos')).fastPaxos({ fast: { collisions: 0.25 } }),
   initial: { last: 0 },
   commands: { draw: (value) => ++value.last },
   reads: { last: (value) => value.last },

@@ -9,7 +9,7 @@ const LOG = { snapshot: { slots: 25, bytes: 4096 }, tail: 10 };
 const listOf = ({ core: { group, state }, 'fast-paxos': { fastPaxos } }: Packages) =>
   group(
     'list',
-    fastPaxos(LOG),
+    fastPaxos({ ...LOG, fast: { collisions: 0.25 } }),
     state({
       initial: { items: [] as string[] },
       apply: (value, item: string) => value.items.push(item),

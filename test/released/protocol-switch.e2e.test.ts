@@ -41,7 +41,7 @@ test('a group switches its protocol beside a member and a client of the last rel
   const roll = async (ids: string, synod: Synod, protocol?: ReturnType<typeof fastPaxos>): Promise<void> => {
     for (const id of ids) await start(id, synod, protocol).then(expectServed);
   };
-  const switching = fastPaxos({ startedAs: 'multiPaxos' });
+  const switching = fastPaxos({ startedAs: 'multiPaxos', fast: { collisions: 0.25 } });
 
   await Promise.all([...MEMBERS, 'web'].map((id) => start(id, LAST)));
   await expectServed();

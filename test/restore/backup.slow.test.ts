@@ -13,11 +13,11 @@ import {
   readData,
   restoreNode,
 } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { levelStorage } from '@synod/storage-level';
 import { map } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { cluster, counter } from '../support/counters.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';

@@ -16,9 +16,9 @@ import {
   topology,
 } from '@synod/core';
 import type { DataCopy } from '@synod/core/storage';
-import { fastPaxos } from '@synod/fast-paxos';
 import { finalize, map } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { backupOf } from '../support/backup.js';
 import { counter } from '../support/counters.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';

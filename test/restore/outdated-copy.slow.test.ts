@@ -1,11 +1,11 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { colocated, group, initialMembers, memoryTransport, multiPaxos, type Part, restoreNode } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { deploymentIn } from '../../packages/run/src/node-settings.js';
 import { restoreProgramIfRequested } from '../../packages/run/src/restore-program.js';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../support/counters.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';

@@ -12,11 +12,11 @@ import {
   restoreNode,
 } from '@synod/core';
 import type { DataCopy } from '@synod/core/storage';
-import { fastPaxos } from '@synod/fast-paxos';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { levelCopy, levelStorage } from '@synod/storage-level';
 import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { cluster, counter } from '../support/counters.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';

@@ -1,7 +1,7 @@
 import { multiPaxos } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { sqliteDatabase } from '@synod/sqlite';
 import { expect, onTestFinished, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { DistantCluster } from '../support/distant-cluster.js';
 
 test.each([

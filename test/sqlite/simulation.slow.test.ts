@@ -1,6 +1,5 @@
 import { colocated, RefusedError } from '@synod/core';
 import { allFaults, type Model, multiPaxosInvariants, rough, simulate, type Workload } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { fastPaxosInvariants } from '@synod/fast-paxos/simulation';
 import { sqliteDatabase, TransactionError } from '@synod/sqlite';
 import { logStorage } from '@synod/storage-file/log';
@@ -16,6 +15,7 @@ import type { Session } from '../../packages/sqlite/dist/statements/transaction-
 import { TransactionScheduler } from '../../packages/sqlite/dist/statements/transaction-scheduler.js';
 import { encodeArguments, type RawResult } from '../../packages/sqlite/dist/statements/values.js';
 import { LEASE_MS } from '../../packages/sqlite/dist/statements/write-turn-state.js';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { seeds } from '../support/tier.js';
 
 // The simulator compares the bytes of snapshots, and those of a database also depend on when each node committed.

@@ -6,4 +6,4 @@ const counter = (protocol, ...parts) =>
   replicated({ name: 'counter', protocol, initial: { count: 0 }, commands: { add: (value) => ++value.count } }, ...parts);
 
 export const classic = counter(multiPaxos());
-export const home = counter(fastPaxos({ startedAs: 'multiPaxos' }), homeSite(['a', 'b']));
+export const home = counter(fastPaxos({ startedAs: 'multiPaxos', fast: { collisions: 0.25 } }), homeSite(['a', 'b']));

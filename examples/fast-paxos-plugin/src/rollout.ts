@@ -4,7 +4,7 @@ import { whyNotReady } from 'synod/operator';
 import { cluster, shopAt } from './trial/deployment.ts';
 
 const KEYS = Array.from({ length: 20 }, (_, i) => `counter ${i}`);
-/** A leader needs this long to be elected, and to notice that its fast quorum is slow. */
+/** A leader needs this long to be elected, to measure the round trips, and to open the fast path. */
 const WARM_UP_MS = 3000;
 
 const network = new MemoryNetwork();

@@ -8,7 +8,7 @@ import { lagReports } from './lag-reports.ts';
 
 const topology = colocated(['a', 'b', 'c', 'd', 'e']);
 const home = ['a', 'b', 'c'];
-// Stay in fast mode although commands collide, so that the recovery rule runs often.
+// Keep the fast path open without a gain, and although commands collide, so that the recovery rule runs often.
 const settings = { fast: { collisions: 0.9 } };
 
 let [fast, recovered] = [0, 0];

@@ -1,4 +1,6 @@
 export { CollisionRate } from './log/collision-rate.js';
+export { DefaultFastMode } from './log/default-fast-mode.js';
+export type { FastModeContext } from './log/fast-mode-context.js';
 export { FastPhase2 } from './log/fast-phase-2.js';
 export { type FastAccepted, FastKind, type FastPropose } from './log/messages.js';
 export type { FastOptions, FastSettings } from './log/options.js';

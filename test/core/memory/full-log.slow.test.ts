@@ -1,7 +1,7 @@
 import { group, MEMORY, MemoryFullError, multiPaxos, state } from '@synod/core';
 import { calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { constantPart } from '../../support/part.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 

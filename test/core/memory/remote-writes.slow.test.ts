@@ -13,11 +13,11 @@ import {
 } from '@synod/core';
 import { calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { tap } from 'rxjs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { metadataWire } from '../../../packages/core/src/cluster/messages/node-metadata.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { follow } from '../../support/follow.js';
 import { constantPart } from '../../support/part.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../support/virtual-cluster.js';

@@ -1,10 +1,10 @@
 import { group, MEMORY, MemoryFullError, multiPaxos, state } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { describe, expect, test } from 'vitest';
 import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { follow } from '../../support/follow.js';
 import { constantPart } from '../../support/part.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';

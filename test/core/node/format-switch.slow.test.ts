@@ -1,6 +1,6 @@
 import { MemoryStorage, multiPaxos, type Part, replicated } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { endLegacyFormat, writeLegacyFormat } from '../../support/legacy-format.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 

@@ -1,8 +1,9 @@
 import { group, initialMembers, localReplica, memoryStorage, multiPaxos, type Part, partitioned, register, tracing } from '@synod/core';
 import { election, Proposals, replicatedLog } from '@synod/core/multi-paxos';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxosLog, fastSynod, mostVotes, recovery } from '@synod/fast-paxos';
+import { fastSynod, mostVotes, recovery } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxosLog } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter, counters } from '../../support/counters.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 

@@ -1,6 +1,6 @@
 import { colocated, group, MemoryStorage, multiPaxos, type Node, type Part, register, replicated, SynodError, topology } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { endLegacyFormat, writeLegacyFormat } from '../../support/legacy-format.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../support/virtual-cluster.js';
 import { FakeWorker } from '../threads/fake-worker.js';

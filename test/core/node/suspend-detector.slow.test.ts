@@ -1,10 +1,10 @@
 import { colocated, multiPaxos, type Part, replicated } from '@synod/core';
 import { SUSPENDED_TIME } from '@synod/core/internal';
-import { fastPaxos } from '@synod/fast-paxos';
 import { ContainerModule } from 'inversify';
 import { Subject } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { simulatedSuspend } from '../../support/simulated-suspend.js';
 import { EPOCH_MS, VirtualCluster } from '../../support/virtual-cluster.js';
 

@@ -1,6 +1,6 @@
 import { Replicated, replicated, watch$ } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, expectTypeOf, test } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { part } from '../../support/part.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 

@@ -2,9 +2,9 @@ import { colocated, entries, group, multiPaxos, replicated, type StateMachinePar
 import { type Accept, Proposals, phase2 } from '@synod/core/multi-paxos';
 import { calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { endLegacyFormat, settingsFor } from '../../support/legacy-format.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 

@@ -1,10 +1,10 @@
 import { colocated, group, msgpack, multiPaxos, partitioned, replicated, state } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { expect, test } from 'vitest';
 import { encodeCommands, replicatedSizeOf } from '../../../packages/core/src/replication/log/batch-encoding.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { endLegacyFormat, settingsFor } from '../../support/legacy-format.js';
 import { LogBuilder, ReplicaDriver } from '../../support/replica-driver.js';
 import { showDataInMessages } from '../../support/show-data.js';

@@ -10,9 +10,9 @@ import {
   state,
 } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { type Followed, follow } from '../../support/follow.js';
 import { keepValueFormat7 } from '../../support/legacy-format.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';

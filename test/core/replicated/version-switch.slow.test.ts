@@ -1,6 +1,6 @@
 import { colocated, multiPaxos, replicated } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 type Prices = { prices: Record<string, number> };

@@ -21,13 +21,13 @@ import {
 import { between } from '@synod/core/internal/simulation';
 import { always, calm, SeededRandom } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { filter, map, merge, type Observable, Subject } from 'rxjs';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { Kind } from '../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
 import { WATCH_POLL_MS } from '../../../packages/core/src/consensus/multi-paxos/messages/watches.js';
 import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
 import { CLASSIC, FAST, RollingCluster } from '../../fast-paxos/switch/rolling-cluster.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { backupOf } from '../../support/backup.js';
 import { follow } from '../../support/follow.js';
 import { record } from '../../support/record.js';

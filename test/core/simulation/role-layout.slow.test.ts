@@ -12,13 +12,14 @@ import {
   type Subject,
   simulate,
 } from '@synod/core/simulation';
-import { fastMajority, fastPaxos } from '@synod/fast-paxos';
+import { fastMajority } from '@synod/fast-paxos';
 import { fastPaxosInvariants } from '@synod/fast-paxos/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import type { ContainerModule } from 'inversify';
 import { filter } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { DEPLOYMENTS, type Deployment } from '../../../examples/topologies/src/deployments.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { decreeOn, fastDecreeOn, QUICK } from '../../simulator/src/subjects/decrees.js';
 import { registersOn } from '../../simulator/src/subjects/registers.js';
 import { seeds } from '../../support/tier.js';

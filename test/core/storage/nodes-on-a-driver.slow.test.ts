@@ -2,9 +2,9 @@ import { colocated, multiPaxos, type Part, type RunningNode, replicated, restore
 import { SeededRandom } from '@synod/core/simulation';
 import { defineStorage, type StorageDriver } from '@synod/core/storage';
 import { decryptedCopy, encrypted } from '@synod/encryption';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { ChecksumFormat, hasMark } from '../../../packages/core/src/storage/checksum-format.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { MemoryDatabase } from '../../support/memory-database.js';
 import { seeds } from '../../support/tier.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';

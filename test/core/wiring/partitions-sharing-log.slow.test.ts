@@ -14,9 +14,9 @@ import {
   stateMachine,
 } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { decorate, inject, injectable } from 'inversify';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { backupOf } from '../../support/backup.js';
 import { follow } from '../../support/follow.js';
 import { settingsFor } from '../../support/legacy-format.js';

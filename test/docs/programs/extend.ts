@@ -40,6 +40,7 @@ await node.stop();`,
     { file: 'examples/dependency-injection/src/audited-acceptor.ts' },
     { file: 'test/core/consensus/multi-paxos/injection/compression.ts' },
   ],
+  'docs/apps/choose-a-protocol.md': [{ file: 'examples/fast-paxos-plugin/src/regions.ts' }],
   'docs/apps/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
   'docs/extend/protocol.md': [
     { excerptOf: 'test/simulator/src/subjects/replaced-parts.ts' },
@@ -113,6 +114,8 @@ for (const definition of [group('counters', multiPaxos(), counter), counters]) {
 }`,
       expected: [2, 4],
     },
+    // `fast-paxos/log/default-fast-mode.slow.test.ts` runs such a policy.
+    { after: 'export const observed = typeof closedForMaintenance.load;', expected: 'function' },
     { excerptOf: 'test/simulator/src/subjects/replaced-fast-parts.ts' },
     {
       // `fast-paxos/log/plug-ins.test.ts` runs such a rule in a collision.

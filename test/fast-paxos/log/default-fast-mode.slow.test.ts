@@ -1,200 +1,190 @@
-import { multiPaxos, quorums, topology } from '@synod/core';
-import { between } from '@synod/core/internal/simulation';
-import { SeededRandom } from '@synod/core/simulation';
-import { CollisionRate, fastCounts, fastMode, fastPaxos, fastSets, twoThirds } from '@synod/fast-paxos';
+import { colocated, group, multiPaxos, quorums, stateMachine, topology } from '@synod/core';
+import { plugin, type RoleContext } from '@synod/core/multi-paxos';
+import {
+  allFaults,
+  always,
+  between,
+  calm,
+  exactlyOnce,
+  linearizableList,
+  listWorkload,
+  RecordingMachine,
+  simulate,
+} from '@synod/core/simulation';
+import { DefaultFastMode, type FastModeContext, type FastOptions, fastMode, fastPaxos, fastSets } from '@synod/fast-paxos';
+import { fastPaxosCoverage, fastPaxosInvariants } from '@synod/fast-paxos/simulation';
+import { logStorage } from '@synod/storage-file/log';
+import { ContainerModule } from 'inversify';
 import { describe, expect, test } from 'vitest';
-import { copiesOf, equidistant, inRegions, latenciesOf, SCENARIOS } from '../../simulator/src/regions/regional-costs.js';
-import { type Deployment, WideAreaCluster } from '../../simulator/src/regions/wide-area-cluster.js';
+import { layoutGrid, MAX_GRID_RATIO } from '../../simulator/src/regions/layout-grid.js';
+import { equidistant, inRegions, meanLatencies } from '../../simulator/src/regions/regional-costs.js';
+import { counterGroup, type Deployment, WideAreaCluster } from '../../simulator/src/regions/wide-area-cluster.js';
 import { byTier } from '../../support/tier.js';
+import { VirtualCluster } from '../../support/virtual-cluster.js';
 
-const DELAY_MS = 30;
-const EQUAL = equidistant(3, 2 * DELAY_MS);
-const UNEQUAL = inRegions('virginia', 'ohio', 'oregon');
-const LARGE_BYTES = 70_000;
-const SLOW = 'the fast quorum is slow';
+const FIVE = equidistant(5, 60);
+const NO_GAIN = 'it would not be faster';
 
 const pathOf = ({ status }: WideAreaCluster): unknown => status.fastClosedReason ?? (status.fast === true && 'open');
-
 const roundOf = ({ status }: WideAreaCluster): number => Number.parseInt(String(status.ballot), 10);
+const writeAt = (cluster: WideAreaCluster, nodes: readonly string[], durationMs: number): number =>
+  cluster.measure(nodes, { durationMs, pauseMs: 20 });
+const within = (share: number, ms: number) => expect.toSatisfy((found: number) => Math.abs(found - ms) <= share * ms + 1);
 
-const delaysAt = (cluster: WideAreaCluster, node: string, commandBytes = 1): number =>
-  Math.round(cluster.measure([node], { durationMs: 300, pauseMs: 20, commandBytes }) / DELAY_MS);
+// A step of 7 takes each of the six loads in turn.
+test.each(layoutGrid(1, 6).filter((_, i) => i % byTier(7, 1) === 0))(
+  'the mean latency is near that of Multi-Paxos or below: $title',
+  async (cell) => {
+    const [multi, fast] = await cell.measure();
+    expect(fast / multi).toBeLessThanOrEqual(MAX_GRID_RATIO);
+  },
+);
 
-/** Returns a deployment in which the links of the nodes in `far` take `farMs()` for a round trip. */
-const withFar = (base: Deployment, far: readonly string[], farMs: () => number): Deployment => ({
-  ...base,
-  roundTripMs: (from, to) => (far.includes(from) || far.includes(to) ? farMs() : base.roundTripMs(from, to)),
+test.each([
+  ['a lone caller', 60, { node: 'b', pauseMs: 500 }],
+  ['pipelined calls', 60, { node: 'b', perSecond: 50 }],
+  ['round trips above the timeout of a slot', 250, { node: 'b', pauseMs: 100 }],
+])('a follower among five equally distant nodes writes in half the time, with %s', async (_, roundTripMs, caller) => {
+  const [multi, fast] = await meanLatencies(equidistant(5, roundTripMs), { callers: [caller], durationMs: 12_000 });
+  expect(fast / multi).toBeLessThan(0.55);
 });
 
-describe.each(SCENARIOS)('$title', (scenario) => {
-  // Collisions cost most on five nodes, so every tier runs that case.
-  test.each(scenario.topology.nodes.length > 3 ? [1, 16] : byTier([1], [1, 16]))(
-    'a write of %i callers takes at most 1.15 times as long as in Multi-Paxos',
-    (callers) => {
-      const [multi, fast] = latenciesOf(scenario, callers, callers > 1 ? 4000 : 1500);
-      expect(fast / multi).toBeLessThanOrEqual(1.15);
-    },
-  );
+test('pipelined calls gain although the path opens while some are with the leader', async () => {
+  const regions = inRegions('tokyo', 'virginia', 'oregon', 'ireland', 'frankfurt');
+  const [multi, fast] = await meanLatencies(regions, { callers: [{ node: 'oregon', perSecond: 100 }], durationMs: 6000 });
+  expect(fast / multi).toBeLessThan(0.6);
 });
 
-describe('sustained contention', () => {
-  test('costs one ballot and at most 1.1 times the latency of Multi-Paxos, and the path reopens afterwards', () => {
-    const [classic, cluster] = [new WideAreaCluster(EQUAL, multiPaxos()), new WideAreaCluster(EQUAL, fastPaxos())];
-    const before = roundOf(cluster);
-    const load = (target: WideAreaCluster): number => target.measure([...'abcabc'], { durationMs: 8000, pauseMs: 2 });
-    expect(load(cluster) / load(classic)).toBeLessThanOrEqual(1.1);
-    expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([1, 'too many commands collided']);
-    cluster.measure([...'bbbbbb'], { durationMs: 3000, pauseMs: 2 });
-    expect([pathOf(cluster), delaysAt(cluster, 'c')]).toEqual(['open', 2]);
+describe('the status', () => {
+  const voter = ['proposer', 'acceptor', 'learner'];
+  const apart = topology({ l: ['leader', 'learner'], a: voter, b: voter, c: voter });
+  const home = quorums(fastSets({ phase1: [[...'abc']], phase2: [[...'abc']], fast: [[...'ab']] }));
+  const withHome = { ...FIVE, roundTripMs: (one: string, other: string) => ('ab'.includes(one) && 'ab'.includes(other) ? 10 : 60) };
+  const regions = inRegions('oregon', 'virginia', 'ireland', 'frankfurt', 'tokyo');
+  test.each<[string, Deployment, string, string, (typeof home)[]]>([
+    ['a follower of three', equidistant(3, 60), 'b', NO_GAIN, []],
+    ['a follower of five', FIVE, 'b', 'open', []],
+    ['a follower on a local network', equidistant(5, 0.5), 'b', NO_GAIN, []],
+    ['a client', { ...FIVE, clients: ['client'] }, 'client', NO_GAIN, []],
+    ['a leader without an acceptor', { ...FIVE, topology: apart }, 'b', 'open', []],
+    ['a fast quorum in one site', withHome, 'a', 'open', [home]],
+    ['a central region', regions, 'virginia', 'open', []],
+    ['the leading region', regions, 'oregon', NO_GAIN, []],
+  ])('gives the path and both latencies for %s', (_, deployment, node, path, parts) => {
+    const [classic, cluster] = [multiPaxos(), fastPaxos()].map((protocol) => new WideAreaCluster(deployment, protocol, ...parts)) as [
+      WideAreaCluster,
+      WideAreaCluster,
+    ];
+    const classicMs = writeAt(classic, [node], 1000);
+    for (let i = 0; i < 70; i++) cluster.write(node);
+    const fastMs = path === 'open' ? within(0.1, writeAt(cluster, [node], 1000)) : expect.any(Number);
+    expect([pathOf(cluster), cluster.status['synod:fastEstimate']]).toEqual([path, { classicMs: within(0.1, classicMs), fastMs }]);
   });
+});
 
-  // Until the path closes, each loser of a collision must be drafted again. Format 11 has no drafts.
+test('concurrent writers close the path once, and a lone writer reopens it', () => {
+  const cluster = new WideAreaCluster(FIVE, fastPaxos());
+  const before = roundOf(cluster);
+  writeAt(cluster, [...'bcd'], 8000);
+  expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([1, 'collisions would cost more than it saves']);
+  writeAt(cluster, [...'bbbb'], 5000);
+  expect([roundOf(cluster) - before, pathOf(cluster), writeAt(cluster, ['b'], 500)]).toEqual([1, 'open', within(0.05, 60)]);
+});
+
+test('nodes that write in turn without a pause keep the path open', () => {
+  const cluster = new WideAreaCluster(FIVE, fastPaxos());
+  const { ballot } = cluster.status;
+  for (const node of 'bc'.repeat(40)) cluster.write(node);
+  expect(cluster.status).toMatchObject({ fast: true, ballot });
+});
+
+test('the path follows the links between followers, which the leader does not use', () => {
+  let farMs = 60;
+  const cluster = new WideAreaCluster({ ...FIVE, roundTripMs: (one, other) => (one === 'a' || other === 'a' ? 60 : farMs) }, fastPaxos());
+  const paths = [60, 140, 60].map((ms) => {
+    farMs = ms;
+    writeAt(cluster, ['b'], 8000);
+    return pathOf(cluster);
+  });
+  expect(paths).toEqual(['open', NO_GAIN, 'open']);
+});
+
+test('slow disks in the fast quorum close the path until they recover', () => {
+  const cluster = new WideAreaCluster(FIVE, fastPaxos());
+  const ends = [...'de'].map((node) => cluster.world.host(node).disk.slow((latency) => ({ ...latency, sync: always(90) })));
+  cluster.measure(['b'], { durationMs: 8000, pauseMs: 200 });
+  expect(pathOf(cluster)).toBe('the fast quorum is slow');
+  for (const end of ends) end();
+  cluster.measure(['b'], { durationMs: 8000, pauseMs: 200 });
+  expect(pathOf(cluster)).toBe('open');
+});
+
+test.each([1, 2, 3])('a history with faults passes while the estimate opens and closes the path: seed %i', (seed) => {
+  const placed = colocated([...'abcde']);
+  const { verdict, coverage } = simulate({
+    ...{ seed, topology: placed, duration: 8000, clients: 2, think: between(0, 400), faults: allFaults, workload: listWorkload() },
+    network: { ...calm, delay: between(10, 10.3) },
+    group: ({ recorder }) =>
+      group(
+        'list',
+        fastPaxos(),
+        stateMachine(() => new RecordingMachine(recorder)),
+      ),
+    storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
+    invariants: [exactlyOnce, linearizableList, ...fastPaxosInvariants({ topology: placed })],
+    coverage: fastPaxosCoverage,
+  });
+  expect([verdict, coverage['chosen at a fast step']]).toEqual([{ verdict: 'passed' }, expect.toSatisfy((count: number) => count > 0)]);
+});
+
+describe("a plug-in's policy", () => {
+  class Maintenance {
+    node: string | undefined;
+  }
+
+  class Announcer {
+    constructor(private readonly maintenance: Maintenance) {}
+
+    start({ context }: RoleContext): void {
+      this.maintenance.node = context.self.node;
+    }
+  }
+
+  class ClosedForMaintenance extends DefaultFastMode {
+    constructor(
+      options: FastOptions,
+      private readonly group: FastModeContext,
+      private readonly maintenance: Maintenance,
+    ) {
+      super(options, group);
+    }
+
+    override reasonToClose(now: number): string | undefined {
+      const { node, members, roundTripMs } = this.group;
+      const facts = [this.maintenance.node, node, members.acceptors.join(''), Math.round(roundTripMs('b', 'c') / 10)];
+      return super.reasonToClose(now) ?? facts.join(' ');
+    }
+  }
+
+  const policy = fastMode((options, context, maintenance) => new ClosedForMaintenance(options, context, maintenance), [Maintenance]);
+  const service = new ContainerModule(({ bind }) => void bind(Maintenance).toSelf().inSingletonScope());
+  const roles = { leader: { inject: [Maintenance] as const, create: (maintenance: Maintenance) => new Announcer(maintenance) } };
+
   test.each([
-    ['virginia', 'oregon', 11, 1.1],
-    ['oregon', 'tokyo', 11, 1.1],
-    ['virginia', 'oregon', 12, 1.15],
-    ['oregon', 'tokyo', 12, 1.15],
-  ])('between only %s and %s of five regions also closes the path once, in format %i', (one, other, format, maxRatio) => {
-    const [callers, settings] = [[one, other], { format, confirm: false }];
-    const regions = inRegions('virginia', 'oregon', 'ireland', 'frankfurt', 'tokyo');
-    const [classic, cluster] = [new WideAreaCluster(regions, multiPaxos(settings)), new WideAreaCluster(regions, fastPaxos(settings))];
-    const before = roundOf(cluster);
-    const load = (target: WideAreaCluster): number => target.measure(callers, { durationMs: 15_000, pauseMs: 2 });
-    expect(load(cluster) / load(classic)).toBeLessThanOrEqual(maxRatio);
-    expect(roundOf(cluster) - before).toBe(1);
+    [5, 'a a abcde 6'],
+    [3, NO_GAIN],
+  ])("adds a reason to the default, from its group and from a service that it shares with its node's role: %i nodes", (nodes, reason) => {
+    const maintained = plugin({ name: 'maintenance/1', roles }, policy, service);
+    expect(pathOf(new WideAreaCluster(equidistant(nodes, 60), fastPaxos(), maintained))).toBe(reason);
   });
 
-  test('is not assumed of nodes that write in turn without a pause', () => {
-    const cluster = new WideAreaCluster(EQUAL, fastPaxos());
-    const { ballot } = cluster.status;
-    for (const node of 'ab'.repeat(40)) cluster.write(node);
-    expect(cluster.status).toMatchObject({ fast: true, ballot });
-  });
-});
-
-describe('the latency of the fast quorum', () => {
-  test('closes the path, does not change it between the limits, and reopens it', () => {
-    let farMs = 60;
-    const deployment = withFar({ ...EQUAL, clients: ['client'] }, ['c'], () => farMs);
-    const cluster = new WideAreaCluster(deployment, fastPaxos());
-    const pathAt = (ms: number): unknown => {
-      farMs = ms;
-      cluster.world.runFor(5000);
-      return pathOf(cluster);
-    };
-    expect([85, 200, 85].map(pathAt)).toEqual(['open', SLOW, SLOW]);
-    expect([cluster.status.fast, delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual([false, 4, 4]);
-    expect([pathAt(60), delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual(['open', 2, 4]);
+  test('needs its services on the nodes that may lead, and not on clients', () => {
+    const cluster = new VirtualCluster({ parts: [counterGroup(fastPaxos(), 'a', policy)] });
+    expect(() => cluster.startAll(['a'])).toThrow(expect.objectContaining({ code: 'MISSING_PART' }));
+    expect(cluster.startAll(['client']).running).toEqual(['client']);
   });
 
-  test('is measured again after lost heartbeats, and the status names each stage', () => {
-    let farMs = 60;
-    const deployment = withFar(EQUAL, ['c'], () => farMs);
-    const cluster = new WideAreaCluster(deployment, fastPaxos({ fast: { holdOff: 5000 } }));
-    const heal = cluster.world.network.partition(['a', 'b'], ['c']);
-    cluster.world.runFor(3000);
-    expect(pathOf(cluster)).toBe('no fast quorum answers');
-    heal();
-    cluster.world.runFor(500);
-    expect(pathOf(cluster)).toBe('the leader is backing off');
-    farMs = 200;
-    cluster.world.runFor(5000);
-    expect(pathOf(cluster)).toBe(SLOW);
-  });
-
-  const random = new SeededRandom(7);
-  test.each<[string, (now: number) => number]>([
-    ['a node in another zone', () => 4],
-    // About half of these round trips exceed the limit.
-    ['jitter', () => between(0.2, 10)(random)],
-    ['bursts of congestion', (now) => (now % 2300 > 800 ? 40 : 0.3)],
-  ])('leaves the path open on a local network with %s', (_, farMs) => {
-    let now = (): number => 0;
-    const deployment = withFar(equidistant(3, 0.3), ['c'], () => farMs(now()));
-    const cluster = new WideAreaCluster(deployment, fastPaxos());
-    now = () => cluster.world.now();
-    const { ballot } = cluster.status;
-    cluster.measure(['b'], { durationMs: 15_000, pauseMs: 500 });
-    expect(cluster.status).toMatchObject({ fast: true, ballot });
-  });
-
-  const home = fastSets({ phase1: [[...'abc']], phase2: [[...'abc']], fast: [[...'ab']] });
-  test.each([
-    ['one distant node', 'e', [], 'open'],
-    ['two distant nodes', 'de', [], SLOW],
-    ['two distant nodes, one of which every quorum needs', 'de', [quorums(twoThirds)], 'open'],
-    ['one distant node that the fast quorum needs', 'e', [quorums(fastCounts({ fast: 5 }))], SLOW],
-    ['a fast quorum that is nearer than a classic one', 'cde', [quorums(home)], 'open'],
-  ])('follows the quorums of five nodes with %s', (_, far, parts, expected) => {
-    const deployment = withFar(equidistant(5, 20), [...far], () => 90);
-    expect(pathOf(new WideAreaCluster(deployment, fastPaxos(), ...parts))).toBe(expected);
-  });
-
-  test.each([
-    [72, 'open'],
-    [120, SLOW],
-  ])('counts from the heartbeat at a leader without an acceptor: 60, 60 and %i ms', (farMs, expected) => {
-    const voter = ['proposer', 'acceptor', 'learner'];
-    const placed = { ...EQUAL, topology: topology({ l: ['leader', 'learner'], a: voter, b: voter, c: voter }) };
-    const deployment = withFar(placed, ['c'], () => farMs);
-    expect(pathOf(new WideAreaCluster(deployment, fastPaxos()))).toBe(expected);
-  });
-});
-
-describe('large batches', () => {
-  test.each([
-    ['a', 2],
-    ['b', 2],
-    // A client has no replica that could draft its batch.
-    ['client', 4],
-  ])('from %s close the path before the votes copy them, until they cease', (node, delays) => {
-    const cluster = new WideAreaCluster({ ...equidistant(5, 2 * DELAY_MS), clients: ['client'] }, fastPaxos());
-    expect(copiesOf(cluster, node, LARGE_BYTES)).toBeLessThanOrEqual(5);
-    expect(pathOf(cluster)).toBe('batches are large');
-    cluster.world.runFor(10_100);
-    expect([pathOf(cluster), delaysAt(cluster, node)]).toEqual(['open', delays]);
-  });
-
-  test('take two delays below a raised largeBatchBytes', () => {
-    const cluster = new WideAreaCluster(EQUAL, fastPaxos({ fast: { largeBatchBytes: 100_000 } }));
-    expect([delaysAt(cluster, 'b', LARGE_BYTES), pathOf(cluster)]).toEqual([2, 'open']);
-  });
-
-  test.each([0, -1, 1.5])('a limit of %d is refused', (largeBatchBytes) => {
-    expect(() => fastPaxos({ fast: { largeBatchBytes } })).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
-  });
-});
-
-describe('a custom policy', () => {
-  const collisionsOnly = fastMode((options) => new CollisionRate(options));
-
-  test('that ignores the measurements keeps the path open for a slow quorum and for large batches', () => {
-    expect(pathOf(new WideAreaCluster(UNEQUAL, fastPaxos(), collisionsOnly))).toBe('open');
-    expect(delaysAt(new WideAreaCluster(EQUAL, fastPaxos(), collisionsOnly), 'b', LARGE_BYTES)).toBe(2);
-  });
-
-  test('receives large batches through the leader if largeBatchBytes is set', () => {
-    const cluster = new WideAreaCluster(EQUAL, fastPaxos({ fast: { largeBatchBytes: 1000 } }), collisionsOnly);
-    expect([delaysAt(cluster, 'b', 2000), pathOf(cluster)]).toEqual([4, 'open']);
-  });
-
-  test.each([undefined, 'maintenance'])('receives the measurements while its reason to close is %s', (reason) => {
-    const latest: Record<string, unknown> = {};
-    const recording = fastMode(() => ({
-      reasonToClose: () => reason,
-      decided: () => {},
-      closed: () => {},
-      recordQuorumLatency: (_, classicMs, fastMs) => Object.assign(latest, { classicMs, fastMs }),
-      recordBatch: (_, bytes, origin) => Object.assign(latest, { bytes, origin }),
-    }));
-    const cluster = new WideAreaCluster(UNEQUAL, fastPaxos(), recording);
-    cluster.write('ohio', 3000);
-    expect(latest).toEqual({
-      classicMs: expect.closeTo(12, -1),
-      fastMs: expect.closeTo(66, -1),
-      bytes: expect.closeTo(3000, -2),
-      origin: 'ohio',
-    });
-    expect(pathOf(cluster)).toBe(reason ?? 'open');
+  test('is refused unless it is a function', () => {
+    expect(() => fastMode({} as never)).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
   });
 });

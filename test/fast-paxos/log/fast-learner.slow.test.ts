@@ -3,8 +3,8 @@ import { EntryType, emptyEntry } from '@synod/core/consensus';
 import { fastCounts } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import type { FastAccepted, FastPropose } from '../../../packages/fast-paxos/src/log/messages.js';
-import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
 import { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
+import { fastPaxosLog } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { everywhere, executed, opened } from './opened.js';
 
 const NOOP = emptyEntry(EntryType.Noop, 0);

@@ -5,9 +5,9 @@ import type { MultiPaxosOptions } from '@synod/core/multi-paxos';
 import { type FastQuorums, fastCounts, fastMajority } from '@synod/fast-paxos';
 import { fastPaxosInvariants } from '@synod/fast-paxos/simulation';
 import { describe, expect, test } from 'vitest';
-import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
 import { invite } from '../../core/consensus/membership-helpers.js';
 import { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
+import { fastPaxosLog } from '../../simulator/src/fixed-limit-fast-paxos.js';
 
 /** A cluster whose first node leads with an open ballot. The nodes in `later` can join. All invariants are checked. */
 const opened = (

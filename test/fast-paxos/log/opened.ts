@@ -1,9 +1,9 @@
 import { colocated } from '@synod/core';
 import type { LogProtocol, MultiPaxosOptions } from '@synod/core/multi-paxos';
 import type { FastOptions } from '@synod/fast-paxos';
-import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
 import type { FastStrategies } from '../../../packages/fast-paxos/src/log/strategies.js';
 import { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
+import { fastPaxosLog } from '../../simulator/src/fixed-limit-fast-paxos.js';
 
 export const FIVE = ['A', 'B', 'C', 'D', 'E'];
 

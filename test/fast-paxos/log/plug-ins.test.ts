@@ -2,9 +2,10 @@ import { group, type MemoryStorage, memoryStorage, multiPaxos, replicated, resto
 import { type Address, fields, type Message } from '@synod/core/consensus';
 import { defineStrategy, Kind, LEADER, type RoleContext, replicatedLog } from '@synod/core/multi-paxos';
 import { always, calm } from '@synod/core/simulation';
-import { fastPaxos, fastPaxosLog, recovery } from '@synod/fast-paxos';
+import { recovery } from '@synod/fast-paxos';
 import { map, tap } from 'rxjs';
 import { expect, test } from 'vitest';
+import { fastPaxos, fastPaxosLog } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../../support/counters.js';
 import { follow } from '../../support/follow.js';
 import { constantPart } from '../../support/part.js';

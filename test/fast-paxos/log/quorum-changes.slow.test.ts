@@ -1,10 +1,11 @@
 import { colocated, group, type MemberChanges, multiPaxos } from '@synod/core';
 import { replicatedLog } from '@synod/core/multi-paxos';
 import { allFaults, rough, simulate } from '@synod/core/simulation';
-import { fastCounts, fastMajority, fastPaxos, fastPaxosLog, fastSets, twoThirds } from '@synod/fast-paxos';
+import { fastCounts, fastMajority, fastSets, twoThirds } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { homeSite } from '../../../examples/fast-paxos-plugin/src/index.js';
 import { changeMembers, newQuorums } from '../../simulator/src/changing-members.js';
+import { fastPaxos, fastPaxosLog } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { changingFastListOn } from '../../simulator/src/subjects/fast-lists.js';
 import { counter } from '../../support/counters.js';
 import { seeds } from '../../support/tier.js';

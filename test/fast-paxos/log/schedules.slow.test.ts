@@ -2,8 +2,8 @@ import { topology } from '@synod/core';
 import { EntryType, emptyEntry, type VoteEvent } from '@synod/core/consensus';
 import type { FastOptions } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
-import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
 import { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
+import { fastPaxosLog } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { collisions, everywhere, executed, FIVE, happened, opened } from './opened.js';
 
 const BALLOT = { round: 1, node: 'A' };

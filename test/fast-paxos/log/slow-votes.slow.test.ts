@@ -1,11 +1,13 @@
-import { multiPaxos } from '@synod/core';
 import { between } from '@synod/core/internal/simulation';
-import { fastMode, fastPaxos } from '@synod/fast-paxos';
+import { fastMode } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { equidistant } from '../../simulator/src/regions/regional-costs.js';
 import { mean, WideAreaCluster } from '../../simulator/src/regions/wide-area-cluster.js';
 
 const LOCAL = equidistant(3, 1);
+/** Two round trips of 20 ms and a sync: the latency of a write that the leader answers. */
+const VIA_LEADER_MS = 41;
 const SLOW = 'the fast quorum is slow';
 const TIMEOUTS = 'too many fast rounds time out';
 
@@ -113,6 +115,8 @@ test('an idle group appends nothing while a slow link keeps the path closed', ()
   const roundTripMs = (from: string, to: string): number => (from === 'c' || to === 'c' ? 140 : 10);
   const cluster = new WideAreaCluster({ ...LOCAL, roundTripMs }, fastPaxos());
   trickle(cluster, 'b', 4000);
+  // The follower has answered its last write before the leader knows it.
+  cluster.world.runFor(100);
   const { applied } = cluster.status;
   cluster.world.runFor(4000);
   expect(cluster.status).toMatchObject({ applied, fastClosedReason: SLOW });
@@ -120,11 +124,11 @@ test('an idle group appends nothing while a slow link keeps the path closed', ()
 
 test('a member that is cut off from one acceptor writes through the leader, and the path stays open for the others', () => {
   const deployment = equidistant(3, 20);
-  const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];
+  const cluster = new WideAreaCluster(deployment, fastPaxos());
   const before = roundOf(cluster);
   const heal = cluster.world.network.partition(['b'], ['c']);
   trickle(cluster, 'b', 1500);
-  expect(trickle(cluster, 'b', 6000) / trickle(classic, 'b', 1500)).toBeLessThan(1.3);
+  expect(trickle(cluster, 'b', 6000) / VIA_LEADER_MS).toBeLessThan(1.3);
   expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([0, 'open']);
   heal();
   // The heartbeats to a silent peer are up to 5 s apart.
@@ -132,17 +136,17 @@ test('a member that is cut off from one acceptor writes through the leader, and 
   expect(trickle(cluster, 'b', 1500)).toBeLessThan(25);
 });
 
-test('with confirmation, such a member writes in about one and a half times the time of Multi-Paxos', () => {
+test('with confirmation, such a member writes in about one and a half times the time of a write through the leader', () => {
   const deployment = equidistant(3, 20);
-  const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];
+  const cluster = new WideAreaCluster(deployment, fastPaxos());
   cluster.world.network.partition(['b'], ['c']);
   trickle(cluster, 'b', 1500);
-  expect(trickle(cluster, 'b', 3000) / trickle(classic, 'b', 1500)).toBeLessThan(1.6);
+  expect(trickle(cluster, 'b', 3000) / VIA_LEADER_MS).toBeLessThan(1.6);
 });
 
 test('the loss of all proposals to one acceptor is retried ever more rarely, and not reported as collisions', () => {
   const deployment = { ...equidistant(3, 20), tracesMessages: true };
-  const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];
+  const cluster = new WideAreaCluster(deployment, fastPaxos());
   const before = roundOf(cluster);
   const { network } = cluster.world;
   network.limitFrames(['b', 'c'], 0, 'lost', { kind: 'fastPropose' });
@@ -154,7 +158,7 @@ test('the loss of all proposals to one acceptor is retried ever more rarely, and
   paths.delete('the ballot is starting');
   expect(paths).toEqual(new Set(['open', SLOW, TIMEOUTS]));
   expect(roundOf(cluster) - before).toBeLessThanOrEqual(5);
-  expect(mean(latencies.slice(20)) / trickle(classic, 'b', 1500)).toBeLessThan(1.3);
+  expect(mean(latencies.slice(20)) / VIA_LEADER_MS).toBeLessThan(1.3);
   network.limitFrames(['b', 'c'], Number.POSITIVE_INFINITY, 'lost');
   cluster.world.runUntil(() => pathOf(cluster) === 'open', 32_000, 100);
   expect(trickle(cluster, 'b', 1500)).toBeLessThan(25);

@@ -1,10 +1,11 @@
 import { colocated, type GroupStatus, group, type MemoryStorage, multiPaxos, type Part, type Quorums, quorums, state } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
 import type { Recovered } from '@synod/core/storage';
-import { type FastPaxosSettings, type FastQuorums, fastPaxos } from '@synod/fast-paxos';
+import type { FastPaxosSettings, FastQuorums } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import type { Observable } from 'rxjs';
 import { expect } from 'vitest';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { findingsIn } from '../../support/findings.js';
 import { type StartOptions, VirtualCluster, type VirtualClusterOptions } from '../../support/virtual-cluster.js';
 

@@ -1,10 +1,10 @@
 import { counts, type MemoryStorage, memoryStorage, quorums, restoreNode } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { map, of } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { head, Kind } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { recordOf } from '../../../packages/core/src/consensus/storage-records.js';
 import { ByteReader } from '../../../packages/core/src/encoding/byte-reader-writer.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { follow } from '../../support/follow.js';
 import { CLASSIC, FAST, home, type Program, programOf, RollingCluster, switching } from './rolling-cluster.js';
 

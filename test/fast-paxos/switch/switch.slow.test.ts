@@ -1,11 +1,12 @@
 import { counts, type GroupStatus, group, majority, multiPaxos, type Quorums, quorums, register, replicated, topology } from '@synod/core';
 import { election, replicatedLog } from '@synod/core/multi-paxos';
-import { fastCounts, fastMajority, fastPaxos, fastPaxosLog, twoThirds } from '@synod/fast-paxos';
+import { fastCounts, fastMajority, twoThirds } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import type { RecoveredRole } from '../../../packages/core/src/actor/actor.js';
 import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { fastQuorumsOf } from '../../../packages/fast-paxos/src/quorums.js';
 import { switchLines } from '../../../packages/operator/src/diagnosis/protocol-switch.js';
+import { fastPaxos, fastPaxosLog } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { findingsIn, viewIn } from '../../support/findings.js';
 import { CLASSIC, FAST, home, type Program, programOf, RollingCluster, switching } from './rolling-cluster.js';
 

@@ -1,11 +1,11 @@
 import { coordination } from '@synod/coordination';
 import { type MultiPaxosSettings, multiPaxos, type Node, type Part, replicated } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
-import { fastPaxos } from '@synod/fast-paxos';
 import { sqliteDatabase } from '@synod/sqlite';
 import { homeSite } from '../../../examples/fast-paxos-plugin/src/index.js';
 import { storeGroup } from '../../../packages/redis-store/src/start-store-node.js';
 import { call } from '../../redis-store/support/store.js';
+import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 
 /** The programs through which a group is rolled: Multi-Paxos, Fast Paxos, and Fast Paxos with `homeSite`. */
 export type Stage = 'classic' | 'fast' | 'home';

@@ -3,7 +3,7 @@ import { PRESETS, withRegionRenamed } from '../../../packages/playground/src/reg
 import { missingInputOf, nameProblemOf, placeholderNameOf } from '../../../packages/playground/src/regions/comparison-input.js';
 import { programFor } from '../../../packages/playground/src/regions/example-program.js';
 import { linkTo, situationIn } from '../../../packages/playground/src/regions/url-fragment.js';
-import { writesIn } from '../../../packages/playground/src/regions/workload.js';
+import { loadIn } from '../../../packages/playground/src/regions/workload.js';
 
 const [[, europe]] = PRESETS;
 
@@ -21,7 +21,8 @@ test('the round-trip times of an unknown region must be entered, also after a re
 
 test('a region with a very low write rate is still measured', () => {
   const places = europe.places.map((region, i) => ({ ...region, writes: [0.001, 50, 0][i] as number }));
-  expect(new Set(writesIn({ ...europe, places }).map(({ node }) => node))).toEqual(new Set(['dublin', 'paris']));
+  const { callers, durationMs } = loadIn({ ...europe, places });
+  expect(callers.filter(({ perSecond = 0 }) => perSecond * durationMs > 5000).map(({ node }) => node)).toEqual(['dublin', 'paris']);
 });
 
 test.each(['Lagos', 'Tokyo'])('the round-trip times that the user entered stay when their region is renamed to %s', (name) => {

@@ -4,7 +4,7 @@ import { nodesOf, type Situation } from '../../../packages/playground/src/region
 import { findingsIn, type LatencyResult, type OutageResult } from '../../../packages/playground/src/regions/measure.js';
 import { contendersIn } from '../../../packages/playground/src/regions/protocol-configurations.js';
 import { linkTo, situationIn } from '../../../packages/playground/src/regions/url-fragment.js';
-import { writesIn } from '../../../packages/playground/src/regions/workload.js';
+import { loadIn } from '../../../packages/playground/src/regions/workload.js';
 
 const situationOf = (names: readonly string[], writes: readonly number[]): Situation => ({
   places: names.map((name, i) => ({ name, writes: writes[i] ?? 0 })),
@@ -13,25 +13,25 @@ const situationOf = (names: readonly string[], writes: readonly number[]): Situa
 });
 
 /** Measures the contender with this title: with all regions up, and after the loss of each of the first `lost` regions. */
-const measure = (
+const measure = async (
   title: string,
   situation: Situation,
   lost: number,
-): { readonly served: LatencyResult; readonly losses: readonly OutageResult[] } => {
+): Promise<{ readonly served: LatencyResult; readonly losses: readonly OutageResult[] }> => {
   const contender = contendersIn(situation).find((each) => each.title === title);
   if (contender === undefined) throw new Error(`no contender has the title ${title}`);
   const findings = findingsIn(situation, [contender]);
-  const next = () => findings.next().value;
-  return { served: next() as LatencyResult, losses: Array.from({ length: lost }, () => next() as OutageResult) };
+  const next = async () => (await findings.next()).value;
+  return { served: (await next()) as LatencyResult, losses: (await Array.fromAsync({ length: lost }, next)) as OutageResult[] };
 };
 
-test('a write takes a round trip to the nearest majority, and one more to the leader from elsewhere', () => {
-  const { served, losses } = measure('Multi-Paxos (leader in Paris)', situationOf(['Dublin', 'Paris', 'Frankfurt'], [50, 50, 0]), 2);
+test('a write takes a round trip to the nearest majority, or to the leader from elsewhere', async () => {
+  const { served, losses } = await measure('Multi-Paxos (leader in Paris)', situationOf(['Dublin', 'Paris', 'Frankfurt'], [50, 50, 0]), 2);
   const [dublin, paris, frankfurt] = served.took;
   expect(paris?.median).toBeGreaterThan(10);
   expect(paris?.median).toBeLessThan(15);
-  expect(dublin?.median).toBeGreaterThan(30);
-  expect(dublin?.median).toBeLessThan(36);
+  expect(dublin?.median).toBeGreaterThan(20);
+  expect(dublin?.median).toBeLessThan(25);
   expect(frankfurt).toBeUndefined();
   expect(served.cost.syncs).toBeCloseTo(3, 0);
   // The loss of the leader's region requires an election. The loss of another one causes no outage.
@@ -41,29 +41,29 @@ test('a write takes a round trip to the nearest majority, and one more to the le
   expect(worst[0]).toBeLessThan(100);
 });
 
-test.each([600, 1000])("with regions %i ms apart, a write takes one round trip in the leader's region, and two elsewhere", (ms) => {
+test.each([600, 1000])('with regions %i ms apart, a write takes one round trip in each of three', async (ms) => {
   const situation = { ...situationOf(['x', 'y', 'z'], [5, 5, 5]), roundTrips: [[], [ms], [ms, ms]] };
-  const { took } = measure('Multi-Paxos (leader in y)', situation, 0).served;
-  expect(took.map((latency) => Math.round((latency?.median ?? 0) / ms))).toEqual([2, 1, 2]);
+  const { took } = (await measure('Multi-Paxos (leader in y)', situation, 0)).served;
+  expect(took.map((latency) => Math.round((latency?.median ?? 0) / ms))).toEqual([1, 1, 1]);
 });
 
-test('with two regions, no write succeeds once one is lost', () => {
-  const { losses } = measure('Egalitarian Paxos', situationOf(['Dublin', 'Paris'], [50, 50]), 1);
+test('with two regions, no write succeeds once one is lost', async () => {
+  const { losses } = await measure('Egalitarian Paxos', situationOf(['Dublin', 'Paris'], [50, 50]), 1);
   expect(losses[0]?.longest).toEqual([undefined, Number.POSITIVE_INFINITY]);
 });
 
 test('the region that writes most is the best place for the leader', () => {
   const best = (writes: readonly number[]): string | undefined =>
-    contendersIn(situationOf(['Virginia', 'Dublin', 'Frankfurt'], writes))[0]?.title;
-  expect(best([50, 1, 1])).toBe('Multi-Paxos (leader in Virginia)');
-  expect(best([1, 1, 50])).toBe('Multi-Paxos (leader in Frankfurt)');
+    contendersIn(situationOf(['Virginia', 'Iowa', 'Dublin', 'London', 'Frankfurt'], writes))[0]?.title;
+  expect(best([50, 1, 1, 1, 1])).toBe('Multi-Paxos (leader in Virginia)');
+  expect(best([1, 1, 1, 1, 50])).toBe('Multi-Paxos (leader in Frankfurt)');
 });
 
-test('all protocols get the same writes, in proportion to each region’s write rate', () => {
-  const writes = writesIn(situationOf(['Dublin', 'Paris', 'Tokyo'], [1, 3, 0]));
-  expect(writes).toEqual(writesIn(situationOf(['Dublin', 'Paris', 'Tokyo'], [1, 3, 0])));
-  const from = (node: string): number => writes.filter((write) => write.node === node).length;
-  expect([from('dublin') * 3, from('tokyo')]).toEqual([from('paris'), 0]);
+test('each region that writes gets a caller at its rate', () => {
+  expect(loadIn(situationOf(['Dublin', 'Paris', 'Tokyo'], [1, 3, 0])).callers).toEqual([
+    { node: 'dublin', perSecond: 1 },
+    { node: 'paris', perSecond: 3 },
+  ]);
 });
 
 test('each node gets a valid, unique id that is derived from the name of its region', () => {

@@ -11,7 +11,7 @@ const contenders = contendersIn(situation);
 const served = (times: readonly number[]): readonly Finding[] =>
   times.map((mean, contender) => ({
     contender,
-    took: situation.places.map(() => ({ mean, median: 1, p99: 500 })),
+    took: situation.places.map(() => ({ writes: 1, mean, median: 1, p99: 500 })),
     cost: { frames: 0, syncs: 0 },
   }));
 

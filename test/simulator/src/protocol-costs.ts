@@ -1,4 +1,7 @@
-import { type Choice, type Counters, evenly, groupOf as groupFor, ONE_WAY, quantile, RegionCluster } from '@synod/playground/regions';
+import { colocated } from '@synod/core';
+import { compareLatency } from '@synod/core/simulation';
+import { type Choice, type Counters, evenly, groupOf as groupFor, ONE_WAY, RegionCluster } from '@synod/playground/regions';
+import { header, row } from './regions/regional-costs.js';
 
 const CHOICES = {
   multiPaxos: { protocol: 'multiPaxos' },
@@ -9,10 +12,10 @@ const CHOICES = {
 } as const satisfies Readonly<Record<string, Choice>>;
 export type Compared = keyof typeof CHOICES;
 export const groupOf = (protocol: Compared): Counters => groupFor(CHOICES[protocol]);
-export const COMPARED = Object.keys(CHOICES) as Compared[];
+const COMPARED = Object.keys(CHOICES) as Compared[];
 
 /** The costs of a protocol on an otherwise idle network. */
-export interface Costs {
+interface Costs {
   /** The median command latency in message delays, at the leader or fastest node, and at the other nodes. */
   readonly best: number;
   readonly others: number;
@@ -25,25 +28,50 @@ export interface Costs {
   readonly outage: number;
 }
 
-const delays = (waits: readonly number[]): number => quantile(waits, 0.5) / ONE_WAY;
+const DURATION_MS = 1000;
 
-export const costsOf = (protocol: Compared, size: number): Costs => {
+const costsOf = async (protocol: Compared, size: number): Promise<Costs> => {
   const nodes = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].slice(0, size);
-  const start = (): RegionCluster => new RegionCluster(evenly(nodes, protocol === 'speculativePaxos (broker)'), CHOICES[protocol]);
+  const broker = protocol === 'speculativePaxos (broker)';
+  const start = (): RegionCluster => new RegionCluster(evenly(nodes, broker), CHOICES[protocol]);
+  /** Returns the median number of delays at each of the nodes, while they write without a pause. */
+  const delaysAt = async (writing: readonly string[]): Promise<ReadonlyMap<string, number>> => {
+    const { counters } = await compareLatency({
+      ...{ cluster: colocated(nodes), roundTripMs: 2 * ONE_WAY, broker, warmUpMs: DURATION_MS, durationMs: DURATION_MS },
+      candidates: { counters: groupOf(protocol) },
+      write: (client) => client.submit$('key'),
+      callers: writing.map((node) => ({ node, pauseMs: 0 })),
+    });
+    return new Map(Object.entries(counters.byNode).map(([node, { median }]) => [node, median / ONE_WAY]));
+  };
+  const alone = (await Array.fromAsync(nodes, (node) => delaysAt([node]))).flatMap((delays) => [...delays]);
+  const [[, best] = ['', Number.NaN], ...rest] = alone.toSorted(([, one], [, other]) => one - other);
+  const contended = await delaysAt(nodes);
   const cluster = start();
-  const own = (node: string): string => node;
-  const alone = nodes.map((node) => ({ node, delays: delays(cluster.runClients([node], own).get(node) ?? []) }));
-  const [first, ...rest] = alone.toSorted((one, other) => one.delays - other.delays) as [(typeof alone)[0], ...typeof alone];
-  const cost = cluster.costPerWriteAt(rest[0]?.node as string);
-  const contended = cluster.runClients(nodes, () => 'everybody');
   return {
-    best: first.delays,
-    others: quantile(
-      rest.map((each) => each.delays),
-      0.5,
+    best,
+    others: median(rest.map(([, delays]) => delays)),
+    contended: median([...contended.values()]),
+    ...cluster.costPerWriteAt(cluster.follower),
+    outage: Math.max(
+      ...nodes.flatMap((node) => [
+        ...start()
+          .measureOutage(node, (own) => own)
+          .values(),
+      ]),
     ),
-    contended: delays(rest.flatMap(({ node }) => contended.get(node) ?? [])),
-    ...cost,
-    outage: Math.max(...nodes.flatMap((node) => [...start().measureOutage(node, own).values()])),
   };
 };
+
+const median = (values: readonly number[]): number => values.toSorted((one, other) => one - other)[values.length >> 1] as number;
+
+export async function* protocolTable(): AsyncGenerator<string> {
+  const delays = ['Delays at the leader', 'Delays at a follower', 'Delays under contention'];
+  yield header('Nodes', 'Protocol', ...delays, 'Frames', 'Syncs', 'Longest wait after a crash');
+  for (const nodes of [3, 5])
+    for (const protocol of COMPARED) {
+      const { best, others, contended, frames, syncs, outage } = await costsOf(protocol, nodes);
+      const figures = [best, others, contended, frames, syncs].map((value) => Number(value.toFixed(1)));
+      yield row(nodes, `\`${protocol}\``, ...figures, `${outage.toFixed(0)} ms`);
+    }
+}

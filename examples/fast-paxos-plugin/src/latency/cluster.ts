@@ -17,6 +17,7 @@ import {
 import { farAway } from './far-away.ts';
 
 type Counters = Group<ReplicatedClient<number, number>>;
+type Followers = [RunningNode, RunningNode, RunningNode, RunningNode];
 
 /** On an overloaded machine, a command may take longer than the default deadline of 5 s. */
 const LONG_DEADLINE = { deadline: 60_000 };
@@ -27,13 +28,13 @@ const counter = state({
   read: (sum) => sum.total,
 });
 
-/** Three nodes far from each other: one leads, and commands come from another. */
+/** Five nodes far from each other: one leads, and commands come from another. */
 export class Cluster {
   private readonly counters: Counters;
   readonly leader: RunningNode;
-  readonly others: readonly [RunningNode, RunningNode];
+  readonly others: Followers;
 
-  private constructor(counters: Counters, leader: RunningNode, others: readonly [RunningNode, RunningNode]) {
+  private constructor(counters: Counters, leader: RunningNode, others: Followers) {
     this.counters = counters;
     this.leader = leader;
     this.others = others;
@@ -42,7 +43,7 @@ export class Cluster {
   /** Resolves once a leader is elected and known to the node that submits commands. */
   static async start(protocol: ProtocolPart<ReplicatesStateMachine>, oneWayMs: number): Promise<Cluster> {
     const counters: Counters = group('counters', protocol, counter);
-    const cluster = colocated(['a', 'b', 'c']);
+    const cluster = colocated(['a', 'b', 'c', 'd', 'e']);
     const network = new MemoryNetwork();
     const start = (self: string) =>
       startNode({ self, cluster }, memoryTransport(network), memoryStorage(), farAway(oneWayMs), tracing('rules'), counters);
@@ -50,7 +51,7 @@ export class Cluster {
     await nodes[0]!.of(counters).submit(0, LONG_DEADLINE);
     const isLeader = (node: RunningNode): boolean => node.status().groups.counters?.phase === 'active';
     const [leader] = nodes.filter(isLeader) as [RunningNode];
-    const others = nodes.filter((node) => node !== leader) as [RunningNode, RunningNode];
+    const others = nodes.filter((node) => node !== leader) as Followers;
     for (const node of others) await node.of(counters).submit(0, LONG_DEADLINE);
     return new Cluster(counters, leader, others);
   }

@@ -24,30 +24,30 @@ const sample = async (command: () => Promise<number>): Promise<Latency> => {
 /** Runs the same workload with any protocol. */
 const measure = async (protocol: ProtocolPart<ReplicatesStateMachine>): Promise<object> => {
   const cluster = await Cluster.start(protocol, ONE_WAY_MS);
-  const [one, other] = cluster.others;
+  const [one, other, third] = cluster.others;
   await cluster.waitForFastPath();
   const alone = await sample(() => cluster.timeCommand(one));
 
   let pair = 0;
   const collided = new Set<number>();
-  const counting = cluster.leader.trace$.pipe(filter(({ event }) => event === 'collided')).subscribe(() => collided.add(pair));
+  const counting = cluster.leader.trace$.pipe(filter(({ event }) => event === 'lost')).subscribe(() => collided.add(pair));
   const contested = await sample(async () => {
     pair++;
     return Math.max(...(await Promise.all([cluster.timeCommand(one), cluster.timeCommand(other)])));
   });
   counting.unsubscribe();
 
-  await other.stop();
+  await Promise.all([other.stop(), third.stop()]);
   await cluster.waitForClassicPath();
-  const two = await sample(() => cluster.timeCommand(one));
-  const { fast = false, tolerates = { classic: 1 } } = cluster.status;
+  const degraded = await sample(() => cluster.timeCommand(one));
+  const { fast = false, tolerates = { classic: 2 } } = cluster.status;
   await cluster.stop();
   return {
     'message delays': alone.delays,
     'median ms': alone.ms,
     'two at once, ms': contested.ms,
     collisions: `${collided.size} of ${SAMPLES}`,
-    'one node stopped, delays': two.delays,
+    'two nodes stopped, delays': degraded.delays,
     'fast then': fast,
     tolerates: JSON.stringify(tolerates),
   };

@@ -6,7 +6,7 @@ import { fastPaxos } from 'synod/fast-paxos';
 import { homeSite } from '../index.ts';
 import { lagReports } from '../lag-reports.ts';
 
-export const cluster: Topology = colocated(['a', 'b', 'c']);
+export const cluster: Topology = colocated(['a', 'b', 'c', 'd']);
 const home = ['a', 'b'];
 
 // Each stage stands for one release of your program.
@@ -24,13 +24,13 @@ class Counter extends DurableActor {
   }
 }
 
-// Simulates distance on one machine: a message takes 20 ms between a and b, and 60 ms to or from c.
+// Simulates distance on one machine: a message takes 10 ms within a site, and 60 ms between the home site and the other.
 const distance = decorate('*', (actor) => (mailbox$, context) => {
   const from = context.self.node;
   return actor(mailbox$, context).pipe(
     mergeMap((effect) => {
       if (effect.effect !== 'send' || effect.to.node === from) return of(effect);
-      return of(effect).pipe(delay([from, effect.to.node].includes('c') ? 60 : 20, context.scheduler));
+      return of(effect).pipe(delay(home.includes(from) === home.includes(effect.to.node) ? 10 : 60, context.scheduler));
     }),
   );
 });

@@ -4,7 +4,7 @@ import { fileStorage } from 'synod/storage-file';
 import { cluster, shopAt } from './deployment.ts';
 import { transportFor } from './transport.ts';
 
-const operators = { a: '127.0.0.1:7301', b: '127.0.0.1:7302', c: '127.0.0.1:7303' };
+const operators = { a: '127.0.0.1:7301', b: '127.0.0.1:7302', c: '127.0.0.1:7303', d: '127.0.0.1:7304' };
 const [self, stage] = process.argv.slice(2) as [keyof typeof operators, string];
 
 const node = await startNode(

@@ -50,6 +50,8 @@ export interface ReportedLeaderGauges extends StatusGauges<'change'> {
   /** Fast Paxos: true while the fast path is open. */
   fast: boolean;
   fastClosedReason: string;
+  /** Fast Paxos: the estimated mean latency of the recent writes in ms, through the leader and on the fast path. */
+  'synod:fastEstimate': { readonly classicMs: number; readonly fastMs: number };
   /** Fast Paxos: the number of crashes that each path survives. */
   tolerates: { readonly classic: number; readonly fast: number };
   /** Present while the log has the format that switches by itself. It is `held` if the node's `format` option forbids that. */

@@ -1,6 +1,8 @@
 import { COLLISIONS_REASON, CollisionRate } from './collision-rate.js';
 import { ContentionDetector } from './contention-detector.js';
-import type { FastOptions } from './options.js';
+import type { FastModeContext } from './fast-mode-context.js';
+import { GainEstimator } from './gain-estimator.js';
+import { FAST_DEFAULTS, type FastOptions } from './options.js';
 import type { QuorumLatency } from './quorum-timer.js';
 import { SlowQuorumDetector, VOTE_LIMIT_TO_REOPEN } from './slow-quorum-detector.js';
 
@@ -12,29 +14,35 @@ const SLOW_REASON = 'the fast quorum is slow';
 const TIMEOUTS_REASON = 'too many fast rounds time out';
 
 /**
- * The default `FastMode`. It closes the fast path while too many slots need recovery, the fast quorum is slow, or batches are large.
+ * The default `FastMode`. It opens the fast path only while it estimates a gain for the nodes that are writing, and closes it while too
+ * many slots need recovery, a disk is slow, or batches are large. To add a reason, extend it and override `reasonToClose`.
  */
 export class DefaultFastMode extends CollisionRate {
-  readonly #options: Required<FastOptions>;
+  readonly #largeBatchBytes: number;
+  /** Undefined if fixed limits replace the estimate, which `#contention` and `#heartbeats` then apply. */
+  readonly #gain: GainEstimator | undefined;
   readonly #contention: ContentionDetector;
   /** Heartbeats show a slow link even in an idle group, but only votes wait for a disk. */
   readonly #heartbeats = new SlowQuorumDetector();
   readonly #votes = new SlowQuorumDetector(VOTE_LIMIT_TO_REOPEN);
-  #classicQuorumMs = 0;
+  #expectedQuorumMs = 0;
   #fastQuorumMs = 0;
   #largeBatchAt = Number.NEGATIVE_INFINITY;
   /** The share of recent recoveries in which no other entry competed for the slot, so that votes were late or missing. */
   #timeoutShare = 0;
   #wasClosedBySlowVotes = false;
 
-  constructor(options: Required<FastOptions>) {
+  constructor(options: FastOptions, group: FastModeContext) {
     super(options);
-    this.#options = options;
+    this.#largeBatchBytes = options.largeBatchBytes ?? FAST_DEFAULTS.largeBatchBytes;
+    this.#gain = options.hasFixedLimits ? undefined : new GainEstimator(group);
     this.#contention = new ContentionDetector(options);
   }
 
   override reasonToClose(now: number): string | undefined {
+    const withoutGain = this.#gain?.reasonToClose(now);
     if (now - this.#largeBatchAt < LARGE_BATCH_HOLD_MS) return 'batches are large';
+    if (withoutGain !== undefined) return withoutGain;
     if (this.#heartbeats.isSlow || this.#votes.isSlow) return SLOW_REASON;
     if (this.#contention.isContended(now)) return COLLISIONS_REASON;
     const reason = super.reasonToClose(now);
@@ -44,12 +52,14 @@ export class DefaultFastMode extends CollisionRate {
     return reason === COLLISIONS_REASON ? reason : SLOW_REASON;
   }
 
+  /** @internal */
   protected override get mayResetBackoff(): boolean {
     return !this.#votes.isLastSampleSlow;
   }
 
   override decided(how: 'fast' | 'after a collision', losers = 0): void {
     super.decided(how);
+    this.#gain?.recordCollisions(losers + Number(how !== 'fast'));
     this.#contention.recordLosers(losers);
     if (how !== 'fast') this.#timeoutShare += RECOVERY_WEIGHT * (Number(losers === 0) - this.#timeoutShare);
   }
@@ -60,23 +70,27 @@ export class DefaultFastMode extends CollisionRate {
   }
 
   recordQuorumLatency(now: number, classicMs: number, fastMs: number): void {
-    this.#classicQuorumMs = classicMs;
+    // The estimate covers the distance of the fast quorum, so its votes are then compared with its own heartbeats.
+    this.#expectedQuorumMs = this.#gain === undefined ? classicMs : Math.max(classicMs, fastMs);
     this.#fastQuorumMs = fastMs;
-    this.#heartbeats.record(now, classicMs, fastMs);
+    if (this.#gain === undefined) this.#heartbeats.record(now, classicMs, fastMs);
   }
 
+  /** @internal */
   recordVoteLatency(now: number, { firstMs, classicMs, fastMs }: QuorumLatency): void {
     // Votes for a direct proposal have a head start, as the proposer's own node needs no round trip. Through the leader, the slot would
     // take at least a heartbeat's round trip and one sync, for which the first vote stands.
-    this.#votes.record(now, Math.max(classicMs, this.#classicQuorumMs + firstMs), fastMs);
+    this.#votes.record(now, Math.max(classicMs, this.#expectedQuorumMs + firstMs), fastMs);
   }
 
+  /** @internal */
   get awaitsVotes(): boolean {
     return this.#votes.isSlow && !this.#heartbeats.isSlow;
   }
 
   recordBatch(now: number, bytes: number, origin: string): void {
-    if (bytes >= this.#options.largeBatchBytes) this.#largeBatchAt = now;
+    if (bytes >= this.#largeBatchBytes) this.#largeBatchAt = now;
+    if (this.#gain !== undefined) return this.#gain.recordBatch(now, origin);
     // Only a closed path needs an estimate of the losers. A proposer sees that a slot is taken after about one message delay.
     this.#contention.recordBatch(now, origin, this.reasonToClose(now) === undefined ? 0 : this.#fastQuorumMs / 2);
   }

@@ -7,7 +7,10 @@ export interface FastOptions {
    * intervention.
    */
   readonly timeout: number;
-  /** Max collision rate over recent slots, above 0 and up to 1. Above this rate, only the coordinator proposes for a while. */
+  /**
+   * Max collision rate over recent slots, above 0 and up to 1. Above this rate, only the coordinator proposes for a while. If it is set
+   * explicitly, the default `FastMode` applies fixed limits instead of its estimate, and so opens the path even without a gain.
+   */
   readonly collisions: number;
   /**
    * Time in ms for which the fast path stays disabled after a fallback, so that only the coordinator proposes. Doubles each time that the
@@ -25,12 +28,14 @@ export interface FastOptions {
    * proposers apply it only if it is set explicitly.
    */
   readonly largeBatchBytes?: number;
+  /** @internal True if `collisions` was set explicitly. */
+  readonly hasFixedLimits?: boolean;
 }
 
 /** The Fast Paxos settings as users give them. All have a default. */
-export type FastSettings = Partial<FastOptions>;
+export type FastSettings = Partial<Omit<FastOptions, 'hasFixedLimits'>>;
 
-export const FAST_DEFAULTS: Required<FastOptions> = {
+export const FAST_DEFAULTS: Required<FastSettings> = {
   timeout: 100,
   collisions: 0.25,
   holdOff: 2000,
@@ -44,8 +49,8 @@ const check = new SettingsCheck('fastPaxos.fast', ['timeout', 'collisions', 'hol
 
 /** Validates the options and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
 export const withFastDefaults = (given: FastSettings): Required<FastOptions> => {
-  const merged = check.withDefaults(given, FAST_DEFAULTS) as Required<FastOptions>;
+  const merged = check.withDefaults(given, FAST_DEFAULTS);
   if (merged.collisions > 1) check.refuse(`collisions is ${merged.collisions}; it must be a fraction above 0 and at most 1`);
   if (merged.steps > MAX_STEPS) check.refuse(`steps is ${merged.steps}; it must be a whole number from 1 to ${MAX_STEPS}`);
-  return merged;
+  return { ...merged, hasFixedLimits: given.collisions !== undefined };
 };

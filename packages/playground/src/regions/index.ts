@@ -1,2 +1,2 @@
 export { type Choice, type Counters, groupOf } from './counter-group.js';
-export { evenly, ONE_WAY, quantile, RegionCluster } from './region-cluster.js';
+export { evenly, ONE_WAY, RegionCluster } from './region-cluster.js';

@@ -1,17 +1,12 @@
+import { colocated } from '@synod/core';
 import { between } from '@synod/core/internal/simulation';
-import { type Delay, SeededRandom } from '@synod/core/simulation';
+import { compareLatency, type Delay, type Latency, SeededRandom } from '@synod/core/simulation';
+import { logStorage } from '@synod/storage-file/log';
 import { nodesOf, roundTrip, type Situation } from './comparison-input.js';
+import { groupOf } from './counter-group.js';
 import { type Contender, contendersIn, longestRoundTrip } from './protocol-configurations.js';
-import { type Cost, type Deployment, evenly, quantile, RegionCluster } from './region-cluster.js';
-import { keysOf, writesIn } from './workload.js';
-
-/** The write latency in one region, in ms. */
-export interface Latency {
-  readonly mean: number;
-  readonly median: number;
-  /** The 99th percentile of the region's write latency, in ms. */
-  readonly p99: number;
-}
+import { type Cost, type Deployment, evenly, RegionCluster, WRITE_TIMEOUT_MS } from './region-cluster.js';
+import { keyOf, loadIn } from './workload.js';
 
 /** The write latencies of one protocol configuration with all regions up. Regions and configurations are identified by index. */
 export interface LatencyResult {
@@ -34,10 +29,10 @@ export type Finding = LatencyResult | OutageResult;
 
 /** The duration of a disk sync, in ms. */
 const SYNC_MS = 1;
-/** Simulated network jitter: the max latency of a link as a multiple of its min latency. */
-const JITTER = 1.1;
+/** Simulated network jitter: the max share by which a message is late. */
+const JITTER = 0.1;
 
-const withJitter = (ms: number): Delay => between(ms, JITTER * ms);
+const withJitter = (ms: number): Delay => between(ms, (1 + JITTER) * ms);
 
 const deploymentOf = (situation: Situation, { choice }: Contender): Deployment => {
   const nodes = nodesOf(situation);
@@ -54,32 +49,36 @@ const deploymentOf = (situation: Situation, { choice }: Contender): Deployment =
  * sent during each write would inflate the count.
  */
 const costOf = (nodes: readonly string[], { choice }: Contender): Cost => {
-  const [first] = ('leaders' in choice && choice.leaders) || nodes;
-  const caller = nodes.find((node) => node !== first) as string;
-  return new RegionCluster(evenly(nodes, choice.protocol === 'speculativePaxos'), choice).costPerWriteAt(caller);
+  const cluster = new RegionCluster(evenly(nodes, choice.protocol === 'speculativePaxos'), choice);
+  return cluster.costPerWriteAt(cluster.follower);
 };
 
 /**
  * Runs the same workloads with every protocol configuration, and yields each result: first with all regions up, and then once with each
  * region lost.
  */
-export function* findingsIn(situation: Situation, contenders = contendersIn(situation)): Generator<Finding> {
+export async function* findingsIn(situation: Situation, contenders = contendersIn(situation)): AsyncGenerator<Finding> {
   const nodes = nodesOf(situation);
-  const writes = writesIn(situation);
   for (const [contender, each] of contenders.entries()) {
-    const cluster = new RegionCluster(deploymentOf(situation, each), each.choice);
-    const latencies = cluster.runWrites(writes);
-    const took = nodes.map((node) => {
-      const all = latencies.get(node) ?? [];
-      if (all.length === 0) return undefined;
-      return { mean: all.reduce((sum, ms) => sum + ms, 0) / all.length, median: quantile(all, 0.5), p99: quantile(all, 0.99) };
+    const { counters } = await compareLatency({
+      ...loadIn(situation),
+      cluster: colocated(nodes),
+      roundTripMs: (one, other) => roundTrip(situation, nodes.indexOf(one), nodes.indexOf(other)),
+      candidates: { counters: groupOf(each.choice) },
+      write: (client, node, random) => client.submit$(keyOf(situation, node, random), { deadline: WRITE_TIMEOUT_MS }),
+      jitter: JITTER,
+      storage: ({ disk }) => logStorage({ disk, segmentBytes: 2 ** 20 }),
+      syncMs: SYNC_MS,
+      broker: each.choice.protocol === 'speculativePaxos',
     });
+    const took = nodes.map((node) => counters.byNode[node]);
     yield { contender, took, cost: costOf(nodes, each) };
   }
   for (const [contender, each] of contenders.entries())
     for (const [lost, node] of nodes.entries()) {
       const cluster = new RegionCluster(deploymentOf(situation, each), each.choice);
-      const longest = cluster.measureOutage(node, keysOf(situation, new SeededRandom(1)));
+      const random = new SeededRandom(1);
+      const longest = cluster.measureOutage(node, (caller) => keyOf(situation, caller, random));
       yield { contender, lost, longest: nodes.map((other) => longest.get(other)) };
     }
 }

@@ -20,7 +20,9 @@ const estimateLatency = (situation: Situation, leader: number, votes: number): n
   const roundTripsMs = places.map((_, region) => roundTrip(situation, region, leader));
   const quorum = roundTripsMs.toSorted((a, b) => a - b)[votes - 1] ?? 0;
   const total = places.reduce((sum, { writes }) => sum + writes, 0);
-  return quorum + places.reduce((sum, { writes }, region) => sum + writes * (roundTripsMs[region] ?? 0), 0) / total;
+  // A follower that forms a quorum with the leader needs only its round trip to it.
+  const latencyIn = (region: number): number => (roundTripsMs[region] ?? 0) + (votes === 2 && region !== leader ? 0 : quorum);
+  return places.reduce((sum, { writes }, region) => sum + writes * latencyIn(region), 0) / total;
 };
 
 export const longestRoundTrip = ({ roundTrips }: Situation): number =>

@@ -31,20 +31,6 @@ export const evenly = (nodes: readonly string[], hasBroker: boolean): Deployment
   ...(hasBroker && { broker: always(ONE_WAY) }),
 });
 
-/** A write of `key` by a client at `node`, `at` ms after the start. */
-export interface Write {
-  readonly at: number;
-  readonly node: string;
-  readonly key: string;
-}
-
-/** Write latencies in ms, by the node that received the write, in order of completion. */
-export type Waits = ReadonlyMap<string, readonly number[]>;
-
-/** Returns the quantile `fraction` (0 to 1) of the values. */
-export const quantile = (values: readonly number[], fraction: number): number =>
-  values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(fraction * values.length))] as number;
-
 export interface Cost {
   readonly frames: number;
   readonly syncs: number;
@@ -53,7 +39,7 @@ export interface Cost {
 /** The number of sequential writes per client in a measurement. */
 const WRITES_PER_CLIENT = 40;
 /** Timeout in ms of a write. */
-const WRITE_TIMEOUT_MS = 15_000;
+export const WRITE_TIMEOUT_MS = 15_000;
 /** Warm-up time in ms before anything is measured. By then leadership is stable. */
 const WARM_UP_MS = 4000;
 /** Min warm-up time in round trips, since elections take longer between distant nodes. */
@@ -64,7 +50,7 @@ const WARM_UP_ROUND_TRIPS = 30;
  */
 const [BEFORE_CRASH_MS, AFTER_CRASH_MS, WRITE_PAUSE_MS] = [500, 1000, 10];
 
-/** A warmed-up simulated cluster of real nodes in virtual time, with clients that measure write latency. */
+/** A warmed-up simulated cluster of real nodes in virtual time, which measures the cost of a write and the outage after a crash. */
 export class RegionCluster {
   readonly #group;
   readonly #world: World;
@@ -90,42 +76,20 @@ export class RegionCluster {
     this.#world.boot();
     this.#world.runFor(Math.max(WARM_UP_MS, WARM_UP_ROUND_TRIPS * (choice.roundTripMs ?? 0)));
     // Make one unmeasured write at each node, because a node's first write also opens a client session and so is slower.
-    this.runClients(nodes, (node) => node, 1);
+    for (const node of nodes) this.#writeInSequence(node, 1);
+  }
+
+  /** A node that does not lead. */
+  get follower(): string {
+    return this.#nodes.findLast((node) => this.#world.host(node).node?.status().groups.counters?.phase !== 'active') as string;
   }
 
   /** Returns the cost per write, summed over all nodes, while only a client at `node` writes. */
   costPerWriteAt(node: string): Cost {
     const before = this.#totalCost;
-    this.runClients([node], () => node);
+    this.#writeInSequence(node, WRITES_PER_CLIENT);
     const { frames, syncs } = this.#totalCost;
     return { frames: (frames - before.frames) / WRITES_PER_CLIENT, syncs: (syncs - before.syncs) / WRITES_PER_CLIENT };
-  }
-
-  /** Runs the scheduled writes, and returns their latencies. */
-  runWrites(writes: readonly Write[]): Waits {
-    const latencies = this.#emptyLatencies();
-    let pending = writes.length;
-    for (const { at, node, key } of writes)
-      this.#world.scheduler.schedule(() => {
-        this.#write(node, key, (ms) => {
-          latencies.get(node)?.push(ms);
-          pending--;
-        });
-      }, at);
-    this.#runUntilDone(() => pending === 0, (writes.at(-1)?.at ?? 0) + WRITE_TIMEOUT_MS);
-    return latencies;
-  }
-
-  /** Runs one client at each node in `nodes`. Each client makes `calls` writes, one after another. Returns the writes' latencies. */
-  runClients(nodes: readonly string[], keyOf: (node: string) => string, calls = WRITES_PER_CLIENT): Waits {
-    const latencies = this.#emptyLatencies();
-    const call = (node: string): void =>
-      this.#write(node, keyOf(node), (ms) => {
-        if ((latencies.get(node)?.push(ms) ?? calls) < calls) call(node);
-      });
-    for (const node of nodes) call(node);
-    this.#runUntilDone(() => nodes.every((node) => latencies.get(node)?.length === calls), calls * WRITE_TIMEOUT_MS);
-    return latencies;
   }
 
   /**
@@ -159,12 +123,12 @@ export class RegionCluster {
     return { frames: this.#world.network.counts.sent, syncs: syncs.reduce((sum, count) => sum + count, 0) };
   }
 
-  #emptyLatencies(): Map<string, number[]> {
-    return new Map(this.#nodes.map((node) => [node, []]));
-  }
-
-  #runUntilDone(isDone: () => boolean, timeoutMs: number): void {
-    if (!this.#world.runUntil(isDone, timeoutMs, 1)) throw new Error('the simulation timed out before all writes were executed');
+  #writeInSequence(node: string, writes: number): void {
+    let left = writes;
+    const call = (): void => this.#write(node, node, () => --left > 0 && call());
+    call();
+    if (!this.#world.runUntil(() => left === 0, writes * WRITE_TIMEOUT_MS, 1))
+      throw new Error('the simulation timed out before all writes were executed');
   }
 
   /** Submits a write, retrying on failure as a user would, and calls `done` with its total latency in ms. */

@@ -5,9 +5,9 @@ export type WorkerMessage = { readonly finding: Finding } | { readonly ended: tr
 
 const send = (message: WorkerMessage): void => postMessage(message);
 
-self.onmessage = ({ data: situation }: MessageEvent<Situation>) => {
+self.onmessage = async ({ data: situation }: MessageEvent<Situation>) => {
   try {
-    for (const finding of findingsIn(situation)) send({ finding });
+    for await (const finding of findingsIn(situation)) send({ finding });
     send({ ended: true });
   } catch (error) {
     send({ ended: true, problem: error instanceof Error ? error.message : String(error) });

@@ -84,8 +84,9 @@ const cells = (method: 'set' | 'setAsync'): Application => {
 const APPLICATIONS = {
   multiPaxos: () => replicatedMap(),
   confirmedMultiPaxos: () => replicatedMap(multiPaxos({ format: 11 })),
-  fastPaxos: () => replicatedMap(fastPaxos()),
-  confirmedFastPaxos: () => replicatedMap(fastPaxos({ format: 11 })),
+  // With `collisions`, the fast path is open although it gains nothing on three nodes.
+  fastPaxos: () => replicatedMap(fastPaxos({ fast: { collisions: 0.25 } })),
+  confirmedFastPaxos: () => replicatedMap(fastPaxos({ format: 11, fast: { collisions: 0.25 } })),
   epaxos: () => stateMap('epaxos'),
   speculativePaxos: () => stateMap('speculative'),
   customers: (): Application => ({ part: customers, writerAt: (node) => (key) => node.of(customers).visit(key, LONG_DEADLINE) }),

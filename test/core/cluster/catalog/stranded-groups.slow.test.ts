@@ -1,6 +1,6 @@
 import { autoJoin, group, initialMembers, type MemberChanges, multiPaxos, type Part, partitioned, register, synod } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos, fastSynod } from '@synod/fast-paxos';
+import { fastSynod } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import type { ContainerModule } from 'inversify';
@@ -8,6 +8,7 @@ import { expect, test } from 'vitest';
 import { findingsOf } from '../../../../packages/operator/src/diagnosis/diagnosis.js';
 import { viewOf } from '../../../../packages/operator/src/view/cluster-view.js';
 import type { StatusResult } from '../../../../packages/operator/src/view/status-result.js';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter, counters } from '../../../support/counters.js';
 import { follow } from '../../../support/follow.js';
 import { isDeep } from '../../../support/tier.js';

@@ -14,7 +14,7 @@ import {
   topology,
 } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos, fastSynod } from '@synod/fast-paxos';
+import { fastSynod } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import type { ContainerModule } from 'inversify';
@@ -24,6 +24,7 @@ import { LOST_GROUPS_KEY } from '../../../../packages/core/src/cluster/identity/
 import { findingsOf } from '../../../../packages/operator/src/diagnosis/diagnosis.js';
 import { viewOf } from '../../../../packages/operator/src/view/cluster-view.js';
 import type { StatusResult } from '../../../../packages/operator/src/view/status-result.js';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../../../support/counters.js';
 import { type StartOptions, VirtualCluster } from '../../../support/virtual-cluster.js';
 import { FakeWorker } from '../../threads/fake-worker.js';

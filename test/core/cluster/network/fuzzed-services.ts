@@ -2,9 +2,10 @@ import { lockTable } from '@synod/coordination';
 import { actor, group, multiPaxos, type Node, type Part, register, state, synod } from '@synod/core';
 import { DurableActor, durableActors, history } from '@synod/durable-actors';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos, fastSynod } from '@synod/fast-paxos';
+import { fastSynod } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { EMPTY, firstValueFrom, mergeMap, of } from 'rxjs';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 
 /** A part of a cluster, and the calls by which a test checks it. */
 export interface Service {

@@ -1,7 +1,7 @@
 import { multiPaxos, RefusedError, replicated, topology } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { type Cost, type Invoke, LoadedCluster, type LoadedClusterOptions, type Spend } from '../../../support/loaded-cluster.js';
 import { byTier } from '../../../support/tier.js';
 

@@ -1,8 +1,8 @@
 import { getEventListeners } from 'node:events';
 import { multiPaxos, replicated, type UnknownOutcomeError } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const LONG = { deadline: 60_000 };

@@ -1,8 +1,8 @@
 import { group, multiPaxos, topology } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import type { Observable } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../../../support/counters.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 

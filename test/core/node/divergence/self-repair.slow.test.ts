@@ -1,6 +1,6 @@
 import { multiPaxos, replicated, type Topology, topology } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { showDataInMessages } from '../../../support/show-data.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 

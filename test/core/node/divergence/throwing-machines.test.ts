@@ -1,9 +1,9 @@
 import { colocated, group, multiPaxos, type RunningNode, state } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { keepValueFormat7 } from '../../../support/legacy-format.js';
 import { startSingleNode, VirtualCluster } from '../../../support/virtual-cluster.js';
 

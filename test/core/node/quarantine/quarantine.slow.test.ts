@@ -1,7 +1,7 @@
 import { multiPaxos, type SkipOptions } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { settingsFor } from '../../../support/legacy-format.js';
 import { showDataInMessages } from '../../../support/show-data.js';
 import { ALL, Fragile, poisoned } from './fragile-list.js';

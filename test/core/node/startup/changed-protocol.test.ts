@@ -1,7 +1,7 @@
 import { group, MemoryStorage, memoryStorage, multiPaxos, type Part, type ReplicatedClient, register } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { type Command, counterAt } from '../../../support/counters.js';
 import { startSingleNode } from '../../../support/virtual-cluster.js';
 

@@ -1,12 +1,12 @@
 import { autoJoin, group, MemoryNetwork, multiPaxos, type Part, SCHEDULER, state, swapTransport, topology } from '@synod/core';
 import { TRANSPORT } from '@synod/core/transport';
 import { DurableActor, durableActors } from '@synod/durable-actors';
-import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { ContainerModule } from 'inversify';
 import { describe, expect, test } from 'vitest';
 import { MemoryTransport } from '../../../../packages/core/src/transport/memory-transport.js';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { findingsIn } from '../../../support/findings.js';
 import { part } from '../../../support/part.js';
 import { type StartOptions, VirtualCluster, type VirtualClusterOptions } from '../../../support/virtual-cluster.js';

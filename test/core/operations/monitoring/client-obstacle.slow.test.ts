@@ -1,7 +1,7 @@
 import { colocated, group, multiPaxos, register, topology } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter, counters } from '../../../support/counters.js';
 import { type StartOptions, VirtualCluster } from '../../../support/virtual-cluster.js';
 

@@ -11,12 +11,12 @@ import {
 } from '@synod/core';
 import type { LogRecord } from '@synod/core/storage';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { METRICS, whyNotReady } from '@synod/operator';
 import { concat, defer, EMPTY, ignoreElements, type Observable, Subject, timer } from 'rxjs';
 import { expect, test } from 'vitest';
 import { PodMembership } from '../../../../packages/operator/src/command/kubernetes/pod-membership.js';
 import type { Pod } from '../../../../packages/operator/src/command/kubernetes/pods.js';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter, counters } from '../../../support/counters.js';
 import { findingsIn } from '../../../support/findings.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';

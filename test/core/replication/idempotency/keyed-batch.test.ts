@@ -1,8 +1,8 @@
 import { group, multiPaxos, partitioned, RefusedError, replicated, state } from '@synod/core';
 import { testValue } from '@synod/core/testing';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const silent = { info() {}, warn() {}, error() {}, debug() {} };

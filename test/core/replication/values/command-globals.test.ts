@@ -3,8 +3,8 @@ import { group, multiPaxos, partitioned, replicated, state } from '@synod/core';
 import { appliedTwice } from '@synod/core/simulation';
 import { testValue } from '@synod/core/testing';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { endLegacyFormat, settingsFor } from '../../../support/legacy-format.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 

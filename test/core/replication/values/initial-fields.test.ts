@@ -1,7 +1,7 @@
 import { colocated, multiPaxos, replicated, watch$ } from '@synod/core';
 import { testValue } from '@synod/core/testing';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 import { endLegacyFormat, settingsFor } from '../../../support/legacy-format.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 

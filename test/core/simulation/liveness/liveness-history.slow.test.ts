@@ -11,9 +11,9 @@ import {
   simulate,
   simulateAsync,
 } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../simulator/src/fixed-limit-fast-paxos.js';
 
 const DEAD_LEADER: Partial<LivenessScenario> = {
   ...{ condition: 'dead', victim: 'leader', background: 'none', event: 'transfer' },

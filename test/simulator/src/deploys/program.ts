@@ -1,6 +1,6 @@
 import { type CommandContext, type Group, multiPaxos, replicated } from '@synod/core';
 import type { SeededRandom } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
+import { fastPaxos } from '../fixed-limit-fast-paxos.js';
 import { incompressibleText } from '../incompressible-text.js';
 import type { Scenario } from './scenario.js';
 

@@ -1,6 +1,8 @@
 import { colocated, multiPaxos } from '@synod/core';
+import { compareLatency, type LatencyComparison } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
-import { type Deployment, mean, WideAreaCluster } from './wide-area-cluster.js';
+import { logStorage } from '@synod/storage-file/log';
+import { counterGroup, type Deployment, mean, WideAreaCluster } from './wide-area-cluster.js';
 
 /** Typical round-trip times between cloud regions. */
 const ROUND_TRIPS_MS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -26,8 +28,9 @@ export interface Scenario extends Deployment {
   readonly commandBytes?: number;
 }
 
-export const SCENARIOS: readonly Scenario[] = [
+const SCENARIOS: readonly Scenario[] = [
   { title: 'Three nodes, 30 ms apart', ...equidistant(3, 60) },
+  { title: 'Five nodes, 30 ms apart', ...equidistant(5, 60) },
   { title: 'Virginia, Ohio, Oregon', ...inRegions('virginia', 'ohio', 'oregon') },
   { title: 'Virginia, Ireland, Tokyo', ...inRegions('virginia', 'ireland', 'tokyo') },
   { title: 'Virginia, Oregon, Ireland, Frankfurt, Tokyo', ...inRegions('virginia', 'oregon', 'ireland', 'frankfurt', 'tokyo') },
@@ -35,21 +38,40 @@ export const SCENARIOS: readonly Scenario[] = [
 ];
 
 const CONCURRENT_CALLERS = 16;
+const TABLE_DURATION_MS = 6000;
 const TRAFFIC_WRITES = 10;
 
-/**
- * Returns the mean latency in ms under each protocol. A lone caller writes at each node in turn, and several are spread over the nodes.
- * Each cluster is idle at first, so the cost of closing the fast path counts.
- */
-export const latenciesOf = (scenario: Scenario, callers: number, durationMs: number): readonly [multi: number, fast: number] => {
-  const { topology, commandBytes } = scenario;
-  const { nodes } = topology;
-  const spread = Array.from({ length: callers }, (_, i) => nodes[i % nodes.length] as string);
-  const measure = (cluster: WideAreaCluster): number =>
-    callers === 1
-      ? mean(nodes.map((node) => cluster.measure([node], { durationMs: durationMs / nodes.length, pauseMs: 100, commandBytes })))
-      : cluster.measure(spread, { durationMs, pauseMs: 2, commandBytes });
-  return [measure(new WideAreaCluster(scenario, multiPaxos())), measure(new WideAreaCluster(scenario, fastPaxos()))];
+type Load = Pick<LatencyComparison<unknown, string>, 'callers' | 'durationMs' | 'seed'>;
+
+/** Returns the mean latency of a write in ms under each protocol. It includes the time until the fast path opens, and the cost of closing it. */
+export const meanLatencies = async (
+  { topology, roundTripMs, bytesPerMs, commandBytes = 1 }: Omit<Scenario, 'title'>,
+  load: Load,
+  leader = topology.nodes[0] as string,
+): Promise<readonly [multi: number, fast: number]> => {
+  const counterOn = (protocol: ReturnType<typeof multiPaxos>) => counterGroup(protocol, leader);
+  const { multi, fast } = await compareLatency({
+    ...load,
+    cluster: topology,
+    roundTripMs,
+    candidates: { multi: counterOn(multiPaxos()), fast: counterOn(fastPaxos()) },
+    write: (client) => client.submit$(new Uint8Array(commandBytes), { deadline: 60_000 }),
+    warmUpMs: 0,
+    jitter: 0.03,
+    mbitPerSecond: bytesPerMs && bytesPerMs / 125,
+    storage: ({ disk }) => logStorage({ disk, segmentBytes: 2 ** 20 }),
+    syncMs: 0.5,
+  });
+  return [multi.mean, fast.mean];
+};
+
+/** Like `meanLatencies`, for callers that are spread over the nodes. A lone caller is measured at each node, in a cluster of its own. */
+const latenciesOf = async (scenario: Scenario, callers: number, durationMs: number): Promise<readonly number[]> => {
+  const { nodes } = scenario.topology;
+  const spread = Array.from({ length: callers }, (_, i) => ({ node: nodes[i % nodes.length] as string, pauseMs: 2 }));
+  const loads = callers === 1 ? nodes.map((node) => [{ node, pauseMs: 100 }]) : [spread];
+  const results = await Array.fromAsync(loads, (load) => meanLatencies(scenario, { callers: load, durationMs }));
+  return [mean(results.map(([multi]) => multi)), mean(results.map(([, fast]) => fast))];
 };
 
 /** Returns how many times a command from `node` crosses the network. */
@@ -60,20 +82,21 @@ export const copiesOf = (cluster: WideAreaCluster, node: string, commandBytes: n
   return Math.round((cluster.sentBytes - before) / (TRAFFIC_WRITES * commandBytes));
 };
 
-const row = (...cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
-const header = (...titles: readonly string[]): string => `${row(...titles)}\n${'|---'.repeat(titles.length)}|`;
+export const row = (...cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
+export const header = (...titles: readonly string[]): string => `${row(...titles)}\n${'|---'.repeat(titles.length)}|`;
 
-export function* latencyTable(durationMs: number): Generator<string> {
+export async function* latencyTable(durationMs = TABLE_DURATION_MS): AsyncGenerator<string> {
   yield header('Mean ms of a write', 'Lone, `multiPaxos`', 'Lone, `fastPaxos`', 'Concurrent, `multiPaxos`', 'Concurrent, `fastPaxos`');
-  for (const scenario of SCENARIOS)
-    yield row(scenario.title, ...[1, CONCURRENT_CALLERS].flatMap((callers) => latenciesOf(scenario, callers, durationMs).map(Math.round)));
+  for (const scenario of SCENARIOS) {
+    const latencies = await Array.fromAsync([1, CONCURRENT_CALLERS], (callers) => latenciesOf(scenario, callers, durationMs));
+    yield row(scenario.title, ...latencies.flat().map(Math.round));
+  }
 }
 
 export function* trafficTable(): Generator<string> {
   yield header('Copies of a command from a follower', '`multiPaxos`', '`fastPaxos`');
-  for (const nodes of [3, 5])
-    for (const kB of [30, 100]) {
-      const clusters = [multiPaxos(), fastPaxos()].map((protocol) => new WideAreaCluster(equidistant(nodes, 30), protocol));
-      yield row(`${kB} kB, ${nodes} nodes`, ...clusters.map((cluster) => copiesOf(cluster, 'b', 1000 * kB)));
-    }
+  for (const kB of [30, 100]) {
+    const clusters = [multiPaxos(), fastPaxos()].map((protocol) => new WideAreaCluster(equidistant(5, 30), protocol));
+    yield row(`${kB} kB, 5 nodes`, ...clusters.map((cluster) => copiesOf(cluster, 'b', 1000 * kB)));
+  }
 }

@@ -30,6 +30,17 @@ const JITTER = between(1, 1.03);
 
 export const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
+/** Returns a group that counts its commands, and that only `leader` leads. */
+export const counterGroup = (
+  protocol: ReturnType<typeof multiPaxos>,
+  leader: string,
+  ...parts: readonly ReturnType<typeof quorums>[]
+): Group<ReplicatedClient<Uint8Array, number>> => {
+  const counter = state({ initial: { count: 0 }, apply: (value, _: Uint8Array) => ++value.count, read: ({ count }) => count });
+  const fixedLeader = election(() => [leader]);
+  return group('log', protocol, counter, fixedLeader, ...parts);
+};
+
 /** A replicated log in virtual time, on links that each have their own delay and a limited bandwidth. A failed write throws. */
 export class WideAreaCluster {
   readonly world: World;
@@ -43,9 +54,7 @@ export class WideAreaCluster {
     const { topology: cluster, clients = [] } = deployment;
     const nodes = [...cluster.nodes, ...clients];
     this.#leader = cluster.playing('leader')[0] as string;
-    const counter = state({ initial: { count: 0 }, apply: (value, _: Uint8Array) => ++value.count, read: ({ count }) => count });
-    const fixedLeader = election(() => [this.#leader]);
-    this.#group = group('log', protocol, counter, fixedLeader, ...parts);
+    this.#group = counterGroup(protocol, this.#leader, ...parts);
     this.world = new World({
       seed: 1,
       nodes,

@@ -1,10 +1,11 @@
 import { group, localReplica, quorums, stateMachine, type Topology } from '@synod/core';
 import { type ListClient, type NodeParts, RecordingMachine, type Subject } from '@synod/core/simulation';
-import { type FastPaxosSettings, type FastQuorums, fastMajority, fastPaxos } from '@synod/fast-paxos';
+import { type FastPaxosSettings, type FastQuorums, fastMajority } from '@synod/fast-paxos';
 import { fastPaxosCoverage, fastPaxosInvariants } from '@synod/fast-paxos/simulation';
 import { multiPaxosCoverage } from '../../../../packages/core/dist/simulation/invariants/multi-paxos/coverage.js';
 import { fastPaxosPhrases } from '../../../../packages/fast-paxos/dist/log/transcript-templates.js';
 import { type Changeable, changeMembers, newQuorums } from '../changing-members.js';
+import { fastPaxos } from '../fixed-limit-fast-paxos.js';
 import { fastVotesAtTwoBallots, interruptFastVotes } from '../interrupted-fast-votes.js';
 
 import { small, tornTail } from './common.js';

@@ -3,10 +3,11 @@ import type { Address, Message } from '@synod/core/consensus';
 import { ACCEPTOR, Kind, LEADER, LEARNER, PROPOSER, type RoleActor, type RoleContext, replicatedLog } from '@synod/core/multi-paxos';
 import { type Invariant, multiPaxosInvariants } from '@synod/core/simulation';
 import { multiPaxosPhrases, type Phrasebook } from '@synod/core/tracing';
-import { FastKind, fastPaxos, fastPaxosLog, recovery } from '@synod/fast-paxos';
+import { FastKind, recovery } from '@synod/fast-paxos';
 import { fastPaxosInvariants } from '@synod/fast-paxos/simulation';
 import { ContainerModule } from 'inversify';
 import { fastPaxosPhrases } from '../../../../packages/fast-paxos/dist/log/transcript-templates.js';
+import { fastPaxos, fastPaxosLog } from '../fixed-limit-fast-paxos.js';
 
 /** A log protocol on which a product is simulated, with the further parts of its group and its invariants. */
 export interface LogKit {

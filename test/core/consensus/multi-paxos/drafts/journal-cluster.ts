@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { colocated, type MultiPaxosSettings, multiPaxos, type Part, replicated, type Topology, topology } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 
 export const PROTOCOLS = { multiPaxos, fastPaxos } as const;

@@ -2,10 +2,10 @@ import { colocated, group, multiPaxos, stateMachine } from '@synod/core';
 import type { Effect } from '@synod/core/consensus';
 import { isKind, Kind, membersOf, plugin, type RoleActor } from '@synod/core/multi-paxos';
 import { allFaults, exactlyOnce, linearizableList, listWorkload, RecordingMachine, rough, simulate } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { logStorage } from '@synod/storage-file/log';
 import { delay, filter, mergeMap, of } from 'rxjs';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { seeds } from '../../../../support/tier.js';
 import { compression } from './compression.js';
 

@@ -1,8 +1,8 @@
 import { colocated, group, multiPaxos, type Part } from '@synod/core';
 import { ByteReader, ByteWriter, fields, MalformedError, type Message, type MessageCodec } from '@synod/core/consensus';
 import { plugin, type RoleContext } from '@synod/core/multi-paxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../../../../support/counters.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 import { FakeWorker } from '../../../threads/fake-worker.js';

@@ -15,10 +15,10 @@ import {
   VotingState,
 } from '@synod/core/multi-paxos';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { decorate as annotate, inject, preDestroy } from 'inversify';
 import { connect, filter, groupBy, ignoreElements, map, merge, mergeMap, of, partition, share, takeUntil, tap, timer } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../../../../support/counters.js';
 import { constantPart, part } from '../../../../support/part.js';
 import { startSingleNode, VirtualCluster } from '../../../../support/virtual-cluster.js';

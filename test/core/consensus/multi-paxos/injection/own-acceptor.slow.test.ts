@@ -1,9 +1,9 @@
 import { colocated, group, multiPaxos } from '@synod/core';
 import { allFaults, rough, simulate } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { ownAcceptor } from '../../../../../examples/dependency-injection/src/own-acceptor.js';
 import { newEra } from '../../../../simulator/src/changing-members.js';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { changingLeasedListOn } from '../../../../simulator/src/subjects/leased-lists.js';
 import { counter } from '../../../../support/counters.js';
 import { seeds } from '../../../../support/tier.js';

@@ -1,10 +1,10 @@
 import { type ActorContext, colocated, decorate, group, meter, multiPaxos, type Part } from '@synod/core';
 import type { Address, Message } from '@synod/core/consensus';
 import { Kind, membersOf, plugin, type RoleActor, type RoleContext, runsPlugin } from '@synod/core/multi-paxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { METRICS } from '@synod/operator';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter, type counters as plain } from '../../../../support/counters.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 import { FakeWorker } from '../../../threads/fake-worker.js';

@@ -1,8 +1,8 @@
 import { group, multiPaxos, type Part } from '@synod/core';
 import { type Address, fields, type Message, type MessageCodec } from '@synod/core/consensus';
 import { plugin, type RoleContext, replicatedLog } from '@synod/core/multi-paxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../../../../support/counters.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';
 import { FakeWorker } from '../../../threads/fake-worker.js';

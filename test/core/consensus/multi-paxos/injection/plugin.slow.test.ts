@@ -13,10 +13,11 @@ import {
   VotingState,
 } from '@synod/core/multi-paxos';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos, mostVotes, recovery, twoThirds } from '@synod/fast-paxos';
+import { mostVotes, recovery, twoThirds } from '@synod/fast-paxos';
 import { decorate as annotate, ContainerModule, inject, preDestroy } from 'inversify';
 import { filter, map, merge, NEVER, of, tap } from 'rxjs';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../../../../support/counters.js';
 import { constantPart } from '../../../../support/part.js';
 import { startSingleNode, VirtualCluster } from '../../../../support/virtual-cluster.js';

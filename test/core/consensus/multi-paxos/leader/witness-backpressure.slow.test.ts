@@ -1,10 +1,10 @@
 import { group, MEMORY, MemoryFullError, multiPaxos, state, topology } from '@synod/core';
 import { election } from '@synod/core/multi-paxos';
 import { calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ClientSession } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/client-session.js';
 import { simulatedThreads } from '../../../../../packages/core/src/simulation/simulated-threads.js';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { findingsIn } from '../../../../support/findings.js';
 import { constantPart } from '../../../../support/part.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';

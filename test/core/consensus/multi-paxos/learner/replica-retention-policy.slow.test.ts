@@ -12,8 +12,8 @@ import {
 } from '@synod/core';
 import { calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { follow } from '../../../../support/follow.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../../../support/virtual-cluster.js';
 

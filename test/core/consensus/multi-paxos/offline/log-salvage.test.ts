@@ -10,7 +10,7 @@ import { MembershipView } from '../../../../../packages/core/src/consensus/multi
 import { placed } from '../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import { groupQuorums } from '../../../../../packages/core/src/consensus/quorums/rule-serialization.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
-import { fastPaxosLog } from '../../../../../packages/fast-paxos/src/log/protocol.js';
+import { fastPaxosLog } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import type { Disk } from '../../disk.js';
 import { ListMachine } from '../../list-machine.js';
 import { lastEra, repeatUntil } from '../../membership-helpers.js';

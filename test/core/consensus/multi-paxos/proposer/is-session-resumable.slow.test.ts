@@ -1,6 +1,6 @@
 import { colocated, type MultiPaxosSettings, multiPaxos, replicated } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { DistantCluster } from '../../../../support/distant-cluster.js';
 
 describe.each([

@@ -1,7 +1,7 @@
 import { colocated, multiPaxos, RefusedError, type Topology, topology, UnknownOutcomeError } from '@synod/core';
 import { always } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { costlyCounter, type Invoke, LoadedCluster, type RecordedCall } from '../../../../support/loaded-cluster.js';
 
 const THREE = colocated(['a', 'b', 'c']);

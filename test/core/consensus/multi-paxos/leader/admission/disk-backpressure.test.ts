@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { DiskBackpressure } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/admission/disk-backpressure.js';
-import { fastPaxosLog } from '../../../../../../packages/fast-paxos/src/log/protocol.js';
+import { fastPaxosLog } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
 import { batchRequest, Phase2Bench } from '../phase-2-bench.js';
 

@@ -10,11 +10,11 @@ import {
   topology,
 } from '@synod/core';
 import { election } from '@synod/core/multi-paxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { first } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { simulatedThreads } from '../../../../../../packages/core/src/simulation/simulated-threads.js';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { findingsIn } from '../../../../../support/findings.js';
 import { follow } from '../../../../../support/follow.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';

@@ -2,9 +2,9 @@ import { colocated, type MemberChanges, multiPaxos, replicated, topology } from 
 import { between } from '@synod/core/internal/simulation';
 import { type Election, election } from '@synod/core/multi-paxos';
 import { calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 
 const counterOf = (name: string, protocol = multiPaxos(), order?: Election) =>

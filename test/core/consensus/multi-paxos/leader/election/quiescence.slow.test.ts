@@ -1,10 +1,10 @@
 import { decorate, group, multiPaxos, type NodeEvent, TRACING, topology } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { election } from '@synod/core/multi-paxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { filter } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { hash32 } from '../../../../../../packages/core/src/encoding/hash32.js';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter, counters } from '../../../../../support/counters.js';
 import { follow } from '../../../../../support/follow.js';
 import { part } from '../../../../../support/part.js';

@@ -1,8 +1,8 @@
 import { colocated, multiPaxos, topology } from '@synod/core';
 import { between } from '@synod/core/internal/simulation';
 import { always } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { costlyCounter, LoadedCluster } from '../../../../../support/loaded-cluster.js';
 
 const ALL = ['proposer', 'leader', 'acceptor', 'learner'] as const;

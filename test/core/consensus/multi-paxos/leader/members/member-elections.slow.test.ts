@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type Ballot, formatBallot } from '../../../../../../packages/core/src/consensus/ballot.js';
 import type { LogProtocol } from '../../../../../../packages/core/src/consensus/multi-paxos/log-protocol-interface.js';
 import { EntryType } from '../../../../../../packages/core/src/replication/log/entry.js';
-import { fastPaxosLog } from '../../../../../../packages/fast-paxos/src/log/protocol.js';
+import { fastPaxosLog } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { lastEra, repeatUntil } from '../../../membership-helpers.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
 

@@ -1,7 +1,7 @@
 import { autoJoin, group, initialMembers, type MemberChanges, multiPaxos, synod, topology } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { counter } from '../../../../../support/counters.js';
 import { FIRST_SEED, isDeep } from '../../../../../support/tier.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';

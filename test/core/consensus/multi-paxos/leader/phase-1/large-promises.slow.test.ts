@@ -1,7 +1,7 @@
 import { multiPaxos, type Node, topology } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { costlyCounter, LoadedCluster } from '../../../../../support/loaded-cluster.js';
 
 const REPLICA = ['proposer', 'leader', 'acceptor', 'learner'] as const;

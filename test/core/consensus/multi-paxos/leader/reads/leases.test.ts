@@ -1,7 +1,7 @@
 import { colocated, multiPaxos } from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { DEFAULTS, withDefaults } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { AcceptorBench } from '../../../acceptor-bench.js';
 import { addressOf, ballotOf } from '../../../fixtures.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';

@@ -1,8 +1,8 @@
 import { colocated, decorate, type MultiPaxosSettings, multiPaxos, type Part, replicated, type Topology, topology } from '@synod/core';
 import type { Envelope } from '@synod/core/consensus';
 import { always, calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { filter } from 'rxjs';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 
 export interface LedgerOptions extends MultiPaxosSettings {

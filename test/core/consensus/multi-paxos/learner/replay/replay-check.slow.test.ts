@@ -13,10 +13,10 @@ import {
 } from '@synod/core';
 import type { DataCopy } from '@synod/core/storage';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { concat, firstValueFrom, from, ignoreElements, lastValueFrom, type Observable, timer } from 'rxjs';
 import { describe, expect, test, vi } from 'vitest';
+import { fastPaxos } from '../../../../../simulator/src/fixed-limit-fast-paxos.js';
 import { follow } from '../../../../../support/follow.js';
 import { showDataInMessages } from '../../../../../support/show-data.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';

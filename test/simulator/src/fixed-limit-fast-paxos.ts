@@ -1,0 +1,11 @@
+import * as product from '@synod/fast-paxos';
+
+// The default policy keeps the fast path closed where it gains nothing, as on three nodes or a local network. These variants set
+// `collisions`, so that tests exercise the fast path there too.
+
+const withFixedLimits = (fast: product.FastSettings | undefined): product.FastSettings => ({ collisions: 0.25, ...fast });
+
+export const fastPaxos: typeof product.fastPaxos = (settings = {}) =>
+  product.fastPaxos({ ...settings, fast: withFixedLimits(settings.fast) });
+
+export const fastPaxosLog: typeof product.fastPaxosLog = (fast) => product.fastPaxosLog(withFixedLimits(fast));
