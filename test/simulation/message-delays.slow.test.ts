@@ -1,8 +1,8 @@
 import { coordination } from '@synod/coordination';
 import { multiPaxos, type Part, replicated } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
-import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { DistantCluster } from '../support/distant-cluster.js';
 
 class Counter extends DurableActor {
