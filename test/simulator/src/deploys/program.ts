@@ -1,6 +1,6 @@
 import { type CommandContext, type Group, multiPaxos, replicated } from '@synod/core';
 import type { SeededRandom } from '@synod/core/simulation';
-import { fastPaxos } from '../fixed-limit-fast-paxos.js';
+import { DEFAULT_POLICY, fastPaxos } from '../fixed-limit-fast-paxos.js';
 import { incompressibleText } from '../incompressible-text.js';
 import type { Scenario } from './scenario.js';
 
@@ -101,7 +101,12 @@ export const programOf = (
     };
   const first = replicated({
     name: 'journal',
-    protocol: protocol === 'fast' ? fastPaxos(log) : multiPaxos({ ...log, reads: protocol }),
+    protocol:
+      protocol === 'fast'
+        ? fastPaxos(log)
+        : protocol === 'default fast'
+          ? fastPaxos({ ...log, ...DEFAULT_POLICY })
+          : multiPaxos({ ...log, reads: protocol }),
     initial: { entries: [] } as Journal,
     commands: {
       append: observed('append', (journal, id, context) => append(journal, id, context)),

@@ -27,8 +27,8 @@ const STEP = z.discriminatedUnion('do', [
 ]);
 
 const SETUP = z.object({
-  /** Fast Paxos, or Multi-Paxos with that kind of reads. */
-  protocol: z.enum(['index', 'lease', 'quorum', 'fast']),
+  /** Multi-Paxos with that kind of reads, or Fast Paxos with fixed limits or with its default policy. */
+  protocol: z.enum(['index', 'lease', 'quorum', 'fast', 'default fast']),
   /** The log format. With `switch`, each machine has format 11 until its first deploy. */
   format: z.literal([11, 12, 'switch']),
   /** True if the voters have no replicas, so that the read replicas run the commands. */
@@ -84,7 +84,7 @@ export const drawScenario = (seed: number, overrides: Partial<Scenario> = {}): S
   const mayHave = (perMille: number): boolean => features.chance(perMille) && format === 12;
   const setup: Setup = {
     ...{ format, isApart: mayHave(150), hasLargeWrites: mayHave(400), hasKeys: mayHave(400), migrates: mayHave(300) },
-    protocol: random.pick(['index', 'index', 'lease', 'quorum', 'fast', 'fast'] as const),
+    protocol: random.pick(['index', 'index', 'lease', 'quorum', 'fast', 'default fast'] as const),
     nodes: random.pick([3, 3, 5]),
     witnesses: random.pick([0, 0, 0, 0, 0, 0, 1, 2]),
     readReplicas: random.pick([0, 0, 0, 0, 0, 0, 1, 2]),

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { readSet } from '../read-set.js';
 
 const DEPLOYMENT = z.object({
-  /** Fast Paxos, or Multi-Paxos with that kind of reads. */
-  protocol: z.enum(['index', 'lease', 'quorum', 'fast']),
+  /** Multi-Paxos with that kind of reads, or Fast Paxos with fixed limits or with its default policy. */
+  protocol: z.enum(['index', 'lease', 'quorum', 'fast', 'default fast']),
   nodes: z.int().min(3).max(9),
   /** The number of members that only vote. */
   witnesses: z.int().min(0).max(4),
@@ -23,7 +23,7 @@ export const drawDeployment = (seed: number): Deployment => {
   return {
     nodes,
     witnesses: random.chance(300) ? random.between(1, (nodes - 1) / 2) : 0,
-    protocol: random.pick(['index', 'index', 'lease', 'quorum', 'fast', 'fast'] as const),
+    protocol: random.pick(['index', 'index', 'lease', 'quorum', 'fast', 'default fast'] as const),
     workload: random.pick(['list', 'list', 'list', 'list', 'list', 'list', 'actors', 'claimed actors', 'locks', 'shared locks'] as const),
   };
 };

@@ -8,6 +8,7 @@ import { ContainerModule } from 'inversify';
 import { map, Observable, timer } from 'rxjs';
 import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
 import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
+import { DEFAULT_POLICY } from '../fixed-limit-fast-paxos.js';
 import { nodesOf } from '../protocols.js';
 import { fastListOn } from '../subjects/fast-lists.js';
 import { listOn } from '../subjects/lists.js';
@@ -155,7 +156,10 @@ const SUBJECTS = {
 /** Returns the system under test, with the default settings of production. */
 export const livenessSubjectOf = ({ protocol, nodes, witnesses, workload }: Deployment): Subject<unknown> => {
   const placed = topology(Object.fromEntries(nodesOf(nodes).map((node, i) => [node, i < nodes - witnesses ? ['*'] : ['acceptor']])));
-  const cluster = protocol === 'fast' ? { kit: FAST_PAXOS, settings: {} } : { kit: MULTI_PAXOS, settings: { reads: protocol } };
+  const cluster =
+    protocol === 'fast' || protocol === 'default fast'
+      ? { kit: FAST_PAXOS, settings: protocol === 'fast' ? {} : DEFAULT_POLICY }
+      : { kit: MULTI_PAXOS, settings: { reads: protocol } };
   return {
     ...(SUBJECTS[workload]({ placed, ...cluster }) as Subject<unknown>),
     storage: ({ disk }) => logStorage({ disk, segmentBytes: 1 << 20 }),
