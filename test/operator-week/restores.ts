@@ -101,8 +101,8 @@ const restoreCluster = async (
   const otherNodes = Object.fromEntries(others.map((node) => [node, memoryStorage(targets.get(node))]));
   const name = `${cluster.name}2`;
   // The quorums of these groups fit only the initial voters, so the operator adds the others afterwards.
-  const confirmFewerVoters = listed !== cluster.initial.nodes || cluster.groups.some(({ quorums }) => quorums) || cluster.lines.size > 0;
-  const options = { self: self!, name, cluster: initial, otherNodes, confirm: () => true, confirmFewerVoters };
+  const confirmFounders = listed !== cluster.initial.nodes || cluster.groups.some(({ quorums }) => quorums) || cluster.lines.size > 0;
+  const options = { self: self!, name, cluster: initial, otherNodes, confirm: () => true, confirmFounders };
   const restoreWith = (lines: Machine['lines']): Promise<RestoreResult> =>
     restoreNode(options, copies, memoryStorage(targets.get(self!)), ...cluster.program({ lines }).values());
   const report = await restoreWith(cluster.lines).catch((error: unknown) => {
@@ -138,7 +138,7 @@ export const restore = async (week: OperatorWeek, volumes: readonly Copy<Volume>
   try {
     const all = [...copies, ...(backup ? [backupCopy('backup', () => backup.data)] : [])];
     const report = await restoreCluster(week, all).catch((error: unknown) => {
-      const members = /has grown .* SYNOD_PEERS=(\S+)/.exec((error as Error).message)?.[1]?.split(',');
+      const members = /voters have changed.* SYNOD_PEERS=(\S+)/.exec((error as Error).message)?.[1]?.split(',');
       if (members === undefined) throw error;
       week.note(`refused: ${(error as Error).message}`);
       return restoreCluster(week, all, [...new Set([...week.cluster.initial.nodes, ...members.map((entry) => entry.split('=')[0]!)])]);

@@ -35,10 +35,10 @@ test('after membership changes, only the directories of current members count as
 
   const copiesOf = (ids: string): readonly DataCopy[] => [...ids].map((node) => fileCopy({ directory: join(place, node) }));
   let made = 0;
-  const restored = async (copies: readonly DataCopy[], among = cluster) => {
+  const restored = async (copies: readonly DataCopy[], among = cluster, confirmFounders = true) => {
     const target = join(place, `new-${++made}`);
     const { groups } = await restoreNode(
-      { self: 'a', cluster: among, name: 'shop-2', confirm: () => true },
+      { self: 'a', cluster: among, name: 'shop-2', confirm: () => true, confirmFounders },
       copies,
       fileStorage({ directory: target }),
       counters,
@@ -48,6 +48,8 @@ test('after membership changes, only the directories of current members count as
   };
   expect(await restored(copiesOf('de'))).toEqual({ total: 11, isQuorum: true });
   expect(await restored(copiesOf('bc'))).toMatchObject({ isQuorum: false });
+  // The directories of b and c record earlier members.
+  for (const ids of ['cbd', 'dbc']) await expect(restored(copiesOf(ids), cluster, false)).rejects.toThrow('SYNOD_PEERS=a,d,e ');
   const present = colocated(['a', 'd', 'e']);
   const backup = backupCopy('backup', () => pieces);
   expect(await restored([backup, ...copiesOf('ad')], present)).toEqual({ total: 11, isQuorum: true });

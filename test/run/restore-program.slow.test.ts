@@ -24,7 +24,7 @@ const totalsOn = (...parts: Part[]) =>
   );
 
 /** Runs the nodes a, b and c, and stops them. Their sum is 7 in the backup, and 12 in the directories. */
-const oldCluster = async (totals = totalsOn(), wrap = (storage: Part) => storage) => {
+const oldCluster = async (totals = totalsOn(), wrap = (storage: Part) => storage, change = async (_: RealTimeNodes) => {}) => {
   const root = await directory();
   const nodes = new RealTimeNodes({
     name: 'shop',
@@ -32,9 +32,10 @@ const oldCluster = async (totals = totalsOn(), wrap = (storage: Part) => storage
   });
   await nodes.startAll();
   await nodes.node('a').of(totals).add(7);
+  await change(nodes);
   await writeFile(join(root, 'shop.backup'), nodes.node('a').backup());
   await nodes.node('a').of(totals).add(5);
-  for (const node of ['a', 'b', 'c']) await nodes.stop(node);
+  await nodes.stopAll();
   const [log, warn] = [vi.spyOn(console, 'log').mockReturnValue(), vi.spyOn(console, 'warn').mockReturnValue()];
   onTestFinished(() => [log, warn].forEach((spy) => void spy.mockRestore()));
   let restores = 0;
@@ -65,6 +66,19 @@ test('only directories that may lack acknowledged writes need a confirmation', a
   // Repeating the second restore changes nothing.
   expect(await restore(['b', 'c'], { SYNOD_DATA: join(root, 'new-2') })).toBe(12);
   await expect(restore(['b', 'c'], { SYNOD_DATA: root })).rejects.toThrow('Set SYNOD_DATA to a new, empty directory');
+});
+
+test('after a replacement, a restore with the founders prints the current members on a founder and on the added node', async () => {
+  const { restore } = await oldCluster(totalsOn(), undefined, async (nodes) => {
+    await nodes.start('d');
+    await nodes.node('a').members.change({ add: ['d'], remove: ['b'] });
+  });
+  await expect(restore(['shop.backup'])).rejects.toThrow(/would wait for b\..* SYNOD_PEERS=c,a,d with/);
+  await expect(restore(['shop.backup'], { SYNOD_AUTO_JOIN: 'true' })).rejects.toThrow('would wait for b.');
+  await expect(restore(['shop.backup'], { SYNOD_NODE: 'd', SYNOD_PEERS: 'a,b,c' })).rejects.toThrow(/^SYNOD_PEERS=d,a,c$/m);
+  expect(await restore(['shop.backup'], { SYNOD_PEERS: 'c,a,d' })).toBe(7);
+  expect(await restore(['shop.backup'], { SYNOD_AUTO_JOIN: 'true', KUBERNETES_SERVICE_HOST: '127.0.0.1' })).toBe(7);
+  expect(await restore(['shop.backup'], { SYNOD_RESTORE_CONFIRM: 'shop-2' })).toBe(7);
 });
 
 test('missing initial members refuse directories, but a backup is restored with a warning', async () => {

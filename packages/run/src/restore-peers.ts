@@ -46,8 +46,13 @@ export const peersProblemOf = (deployment: Deployment, members: RestoredMembers)
   return { lines, isRestorable };
 };
 
-/** Adds the nodes that SYNOD_ROLES names to the required ones, and then others until the cluster has its configured size. */
-const nodesFor = ({ topology, placement }: Deployment, required: readonly string[], { addresses }: RestoredMembers): string[] => {
+/** Adds the latest members to the required nodes, or else those that SYNOD_ROLES names, and then others up to the configured size. */
+const nodesFor = (
+  { topology, placement }: Deployment,
+  required: readonly string[],
+  { addresses, corrected }: RestoredMembers,
+): string[] => {
+  if (corrected !== undefined) return [...new Set([...required, ...corrected])];
   const nodes = new Set([...required, ...topology.nodes.filter((node) => !topology.roles(node).includes('*'))]);
   // On a node that was added, SYNOD_PEERS still lists the first machines, which may be long gone.
   for (const node of [...(placement.isJoining ? addresses.keys() : []), ...topology.nodes])

@@ -90,7 +90,7 @@ test('Multi-Paxos neither opens nor restores the data of Fast Paxos, of founding
         tap(() => follow(storage.close())),
       );
     return restoreNode(
-      { self: 'a', name: 'new', cluster: cluster.topology, confirm: () => true, confirmFewerVoters: true },
+      { self: 'a', name: 'new', cluster: cluster.topology, confirm: () => true, confirmFounders: true },
       [{ label: node, read }],
       memoryStorage(),
       part,

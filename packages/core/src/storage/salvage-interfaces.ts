@@ -134,6 +134,12 @@ export interface Salvaged extends SalvageReport {
    */
   readonly confirmedEnd?: number;
   /**
+   * The group's latest members according to all copies, if they have ever changed. An unknown address is empty.
+   *
+   * @internal
+   */
+  readonly members?: readonly { readonly node: string; readonly roles: readonly string[]; readonly at: string }[];
+  /**
    * The copies whose checkpoint was not used, but whose files may be ahead of the recovered log: that of a node that does not vote, and the
    * one that a backup has displaced. `isCovered` is true if a quorum of directories makes that improbable.
    *

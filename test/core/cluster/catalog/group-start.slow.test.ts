@@ -5,6 +5,7 @@ import {
   group,
   initialMembers,
   type MemberChanges,
+  MemoryStorage,
   memoryStorage,
   multiPaxos,
   type Part,
@@ -161,16 +162,60 @@ test('a new group waits while the members would ask different logs to start it',
   expect([cluster.add('a'), cluster.membersOf('a')]).toEqual([1, 'abc']);
 });
 
-test('a grown cluster is not restored on its founder alone, unless that is confirmed', async () => {
-  const cluster = grown();
+/** Backs up a cluster, and returns a function that restores the first of the given nodes. */
+const restorerOf = async (cluster: Changed, ...parts: readonly Part[]) => {
   const bytes = await cluster.settle(lastValueFrom(from(cluster.node('b').backup()).pipe(toArray())));
-  const restore = (nodes: string, options = {}) =>
+  return (nodes: string, options = {}, storage = new MemoryStorage()) =>
     restoreNode(
-      { self: 'a', name: 'new', cluster: colocated([...nodes]), ...options },
+      { self: nodes[0]!, name: 'new', cluster: colocated([...nodes]), ...options },
       [backupCopy('backup', () => bytes)],
-      memoryStorage(),
-      counters,
+      memoryStorage(storage),
+      ...parts,
     );
-  await expect(restore('a')).rejects.toMatchObject({ code: 'NOT_CONFIRMED', message: expect.stringContaining('SYNOD_PEERS=a,b,c') });
-  for (const restored of [await restore('abc'), await restore('a', { confirmFewerVoters: true })]) expect(restored.cluster).toBe('synod');
+};
+
+const replaced = (common?: readonly Part[]) => new Changed('abc', common).change('b', { add: ['d'], remove: ['a'] });
+
+test.each([
+  ['grown', grown, 'a', 'abc'],
+  ['shrunk', () => new Changed('abc').change('a', { remove: ['c'] }), 'abc', 'ab'],
+  ['replaced', replaced, 'abc', 'bcd'],
+])(
+  'a %s cluster is restored on its founders only if that is confirmed, and serves on the listed members',
+  async (_, open, founders, members) => {
+    const cluster = open();
+    expect(cluster.add('b', counters)).toBe(1);
+    const restore = await restorerOf(cluster, counters);
+    const storage = new MemoryStorage();
+    await expect(restore(founders, {}, storage)).rejects.toMatchObject({
+      code: 'NOT_CONFIRMED',
+      message: expect.stringContaining(`SYNOD_PEERS=${[...members]} with`),
+    });
+    for (const restored of [await restore('xyz'), await restore(founders, { confirmFounders: true })])
+      expect(restored.cluster).toBe('synod');
+
+    await restore(members, {}, storage);
+    const next = new VirtualCluster({ topology: colocated([...members]), parts: [counters], seed: 2 });
+    next.storages.set(members[0]!, storage);
+    next.startAll(undefined, { name: 'new' });
+    expect(next.outcome(next.node('b').of(counters).submit$({ add: 1 }, { deadline: 20_000 }))).toBe(2);
+  },
+);
+
+test('automatic joining permits a restore on the founders only if all of them still vote', async () => {
+  const options = { membersRejoin: true };
+  await expect((await restorerOf(grown(), counters))('a', options)).resolves.toMatchObject({ cluster: 'synod' });
+  await expect((await restorerOf(replaced(), counters))('abc', options)).rejects.toThrow('its first start would wait for a.');
+});
+
+test('a cluster whose voters are its founders again is restored on them', async () => {
+  const cluster = new Changed('abc').change('a', { add: ['d'] }).change('a', { remove: ['d'] });
+  await expect((await restorerOf(cluster, counters))('abc')).resolves.toMatchObject({ cluster: 'synod' });
+});
+
+test('the members that a refused restore lists include the removed initial members of a placed group', async () => {
+  const parts = [counters, group('orders', multiPaxos(), counter, initialMembers([...'abc']))];
+  const restore = await restorerOf(replaced(parts), ...parts);
+  await expect(restore('bca')).rejects.toThrow(/SYNOD_PEERS=b,c,d,a=HOST:PORT with.* so a must run too/);
+  await expect(restore('bcda')).resolves.toMatchObject({ cluster: 'synod' });
 });

@@ -101,7 +101,7 @@ describe('a lone founder that has lost its data', () => {
     const bytes = await cluster.settle(lastValueFrom(from(cluster.node('a').backup()).pipe(toArray())));
     const restore = async (): Promise<void> => {
       const storage = new MemoryStorage();
-      const options = { self: 'a', name: 'restored', cluster: cluster.topology, confirmFewerVoters: true };
+      const options = { self: 'a', name: 'restored', cluster: cluster.topology, confirmFounders: true };
       await restoreNode(options, [backupCopy('backup', () => bytes)], memoryStorage(storage), counters);
       cluster.storages.set('a', storage);
     };

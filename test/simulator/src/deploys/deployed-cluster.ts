@@ -71,7 +71,12 @@ export class DeployedCluster {
     const copies = world.members.map((node) => copyFrom(node, world.host(node).disk.copy()));
     const program = programOf(scenario, { release: 0, isDeployed: true, random: world.random.split('restore'), changedReplay: 'accept' });
     const storage = new MemoryStorage();
-    await restoreNode({ ...RESTORED, cluster: world.cluster, confirm: () => true }, copies, memoryStorage(storage), program);
+    await restoreNode(
+      { ...RESTORED, cluster: world.cluster, confirm: () => true, confirmFounders: true },
+      copies,
+      memoryStorage(storage),
+      program,
+    );
     // With the same seed, the new processes would draw the session IDs of the old ones.
     return new DeployedCluster(world.options.seed + 1, { ...scenario, steps: [] }, write, storage);
   }

@@ -117,7 +117,7 @@ const restore = async (subject: Subject<unknown>, copies: readonly DataCopy[]): 
   const storage = new MemoryStorage();
   const [self] = subject.topology.nodes as [string];
   const { groups } = await restoreNode(
-    { self, name: 'restored', cluster: subject.topology, confirm: () => true },
+    { self, name: 'restored', cluster: subject.topology, confirm: () => true, confirmFounders: true },
     copies,
     memoryStorage(storage),
     group,

@@ -56,8 +56,8 @@ export interface Recovery {
   beforeOwnFilesChange?(): Promise<void>;
   /** Returns the cipher for an encrypted backup. It is called after `stateDirectories`. */
   readonly cipherOf?: () => BackupCipher | undefined;
-  /** Called with each copy that has been read. It may throw. */
-  checkCopy?(data: PersistedData): unknown;
+  /** Called with each copy that has been read. */
+  onCopy?(data: PersistedData): void;
   onReading?(label: string): void;
 }
 
@@ -108,7 +108,7 @@ export const recoverFromCopies = async (
     if (firstIdentified !== undefined && founding !== undefined && !isSameCluster(firstIdentified.founding, founding))
       throw differentClustersError(data.cluster, firstIdentified.label, label);
     if (founding !== undefined) firstIdentified ??= { founding, label };
-    recovery.checkCopy?.(data);
+    recovery.onCopy?.(data);
     nodes[index] = data.node;
     waiting.push({ label, data });
     for (const group of data.omittedGroups ?? []) omitted.set(group, label);

@@ -20,14 +20,14 @@ import { runAsync } from '../../wiring/setup-steps.js';
 import type { Topology } from '../../wiring/topology.js';
 import { streamOf } from './backup-source.js';
 import type { RecoveredGroup } from './group-recovery.js';
+import { MemberHistory, refuseFounders } from './member-history.js';
 import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
-import { refuseFewerVoters } from './refuse-fewer-voters.js';
 import { refuseRunningCluster } from './refuse-running-cluster.js';
 import { RestoreTarget } from './restore-target.js';
 
 const DIRECTORY_ROLE = `${NODES}/${DIRECTORY}`;
 
-const OPTION_NAMES = [...NODE_OPTION_NAMES, 'otherNodes', 'transport', 'onProgress', 'confirm', 'confirmOwnFiles', 'confirmFewerVoters'];
+const OPTION_NAMES = [...NODE_OPTION_NAMES, 'otherNodes', 'transport', 'onProgress', 'confirm', 'confirmOwnFiles', 'confirmFounders'];
 
 /** Options of `restoreNode`. */
 export interface RestoreOptions extends NodeOptions {
@@ -57,8 +57,10 @@ export interface RestoreOptions extends NodeOptions {
    * directories with `STATE_LOST` if it is 0, whatever `confirm` returns.
    */
   readonly confirmOwnFiles?: readonly string[];
-  /** True restores a cluster that has grown although `cluster` lists only its founders. By default, that rejects with `NOT_CONFIRMED`. */
-  readonly confirmFewerVoters?: boolean;
+  /** True restores on the founders, if `cluster` lists them although the voters have changed. By default, that rejects with `NOT_CONFIRMED`. */
+  readonly confirmFounders?: boolean;
+  /** @internal True if the members that were added join the restored cluster by themselves. */
+  readonly membersRejoin?: boolean;
   /** @internal Called with the reason if `transport` cannot start. */
   readonly onPeersNotAsked?: (reason: string) => void;
   /** @internal Called if the error that follows concerns a target instead of a copy, since both have the same codes. */
@@ -69,6 +71,8 @@ export interface RestoreOptions extends NodeOptions {
     readonly initialMembers: ReadonlyMap<string, readonly string[]>;
     /** The last known addresses of the old cluster's members. Empty unless the copies record a membership change. */
     readonly addresses: ReadonlyMap<string, string>;
+    /** The nodes to list, if `cluster` still has the founders although the voters have changed. */
+    readonly corrected?: readonly string[] | undefined;
   }) => void;
 }
 
@@ -99,7 +103,7 @@ export const restoreNode = async (
   ...parts: readonly Part[]
 ): Promise<RestoreResult> => {
   refuseOldRuntime();
-  const { onPeersNotAsked, onTargetRefused, checkMembers, namesByAddress, ...publicOptions } = options;
+  const { onPeersNotAsked, onTargetRefused, checkMembers, membersRejoin, namesByAddress, ...publicOptions } = options;
   refuseUnknownOptions('restoreNode', publicOptions, OPTION_NAMES);
   try {
     return await attemptRestore(options, copies, storagePart, parts);
@@ -167,7 +171,7 @@ const restore = async (
     options.onTargetRefused?.();
     throw error;
   };
-  let addresses: ReadonlyMap<string, string> = new Map();
+  let addresses = new Map<string, string>();
   const identityOf = (first: PersistedData, label: string) => {
     if (first.cluster === name) throw sameNameError(name, label);
     addresses = memberAddressesIn(stored ?? first);
@@ -176,10 +180,11 @@ const restore = async (
   const checkTargets = async (mayAssign: boolean): Promise<void> => {
     for (const target of targets) await target.check(targets[0]?.isRetry === true, mayAssign).catch(refuseTarget);
   };
+  const history = new MemberHistory(cluster);
   const { groups, ...origin } = await recoverFromCopies(scope, copies, parts, {
     purpose: 'restore',
     confirmOwnFiles: options.confirmOwnFiles,
-    checkCopy: (copy) => options.confirmFewerVoters || refuseFewerVoters(cluster, copy),
+    onCopy: (copy) => history.add(copy),
     identityOf,
     stateDirectories: async () => {
       for (const [node, part] of [[self, storagePart] as const, ...Object.entries(otherNodes)])
@@ -193,10 +198,14 @@ const restore = async (
     beforeOwnFilesChange: () => checkTargets(true),
     onReading: (reading) => onProgress({ reading }),
   });
+  const corrected = history.correctedMembers([...groups.values()]);
+  for (const { node, at } of corrected ?? []) if (at !== undefined) addresses.getOrInsert(node, at);
   checkMembers?.({
     initialMembers: new Map([...groups].flatMap(([group, { initialMembers }]) => (initialMembers ? [[group, initialMembers]] : []))),
     addresses,
+    corrected: corrected?.map(({ node }) => node),
   });
+  if (corrected !== undefined && !options.confirmFounders) refuseFounders(self, cluster, corrected, options.membersRejoin === true);
   for (const [group, recovered] of groups) refuseLostGroup(group, recovered);
   for (const [group, recovered] of groups) assignGroup(group, recovered, targets, cluster);
   const summary: RestoreResult = { ...origin, groups: new Map([...groups].map(([group, recovered]) => [group, reportOf(recovered)])) };
@@ -219,7 +228,7 @@ const confirmIfComplete = (_: RestoreResult, mayLackWrites: boolean): true => {
   );
 };
 
-const memberAddressesIn = ({ roles }: StoredDirectory): ReadonlyMap<string, string> => {
+const memberAddressesIn = ({ roles }: StoredDirectory): Map<string, string> => {
   const { places = [], groups = [] } = lastDirectoryRecord(roles.get(DIRECTORY_ROLE)) ?? {};
   const members = new Set(groups.flatMap(({ membership }) => membership.newest.members.map(({ node }) => node)));
   return new Map(places.filter(({ node }) => members.has(node)).map(({ node, at }) => [node, at]));
