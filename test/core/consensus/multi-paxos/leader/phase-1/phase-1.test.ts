@@ -27,6 +27,16 @@ describe('a scout', () => {
   const vote = (slot: number, ballot: string, value: string) => ({ slot, ballot: ballotOf(ballot), entry: entryOf(value) });
   const scout = (from = 0) => new Scout(ballotOf('5.a'), 7, from, ABC);
 
+  test('keeps the estimate of log time that came with a promise, if a reply to an earlier ballot arrives after it', () => {
+    const phase1 = scout();
+    phase1.recordTimeEstimate('b', 900);
+    phase1.onPromise('b', promise({}));
+    phase1.recordTimeEstimate('b', 500);
+    phase1.onPromise('b', promise({ nonce: 6 }));
+    phase1.recordTimeEstimate('a', 800);
+    expect(phase1.onPromise('a', promise({}))?.time).toBe(800);
+  });
+
   test('selects the vote with the highest ballot in each slot, regardless of frequency and arrival order', () => {
     const answers = [
       ['a', '1.a', 'x'],
