@@ -26,6 +26,7 @@ const BOUNDARY = [
   'core/src/consensus/simulation-observer-types.ts',
   'core/src/node/composed-node.ts',
   'core/src/node/start-client.ts',
+  'core/src/simulation/latency-types.ts',
   'core/src/status/',
   'core/src/threads/',
   'core/src/wiring/protocol.ts',

@@ -1,11 +1,5 @@
+import type { NodeTimeouts } from '../wiring/node-timeouts.js';
 import type { Topology } from '../wiring/topology.js';
-
-/** The timeouts of all groups of a node, in ms. They mean the same as the options of `multiPaxos`. */
-export interface NodeTimeouts {
-  readonly heartbeat?: number;
-  readonly election?: { readonly min?: number; readonly max?: number };
-  readonly retry?: number;
-}
 
 /** Options that identify a node and its cluster. */
 export interface NodeOptions {

@@ -45,7 +45,6 @@ import { JOIN_POLICY, joinPolicyOf } from '../wiring/join-policy.js';
 import { loadParts } from '../wiring/load-parts.js';
 import { localReplicaPolicyOf } from '../wiring/local-replica.js';
 import { MACHINE_RESOLVED, PREPARE_MACHINE } from '../wiring/machine-bindings.js';
-import { nodeTimeoutsOf } from '../wiring/node-timeouts.js';
 import { parentAmong } from '../wiring/parent-container.js';
 import { PROTOCOL } from '../wiring/protocol.js';
 import { get, missing, one, preload, withConfigurationErrors } from '../wiring/resolve-dependencies.js';
@@ -57,6 +56,7 @@ import { checkInjectedRoles } from './check-group-parts.js';
 import { bindClients, type ClientSource } from './client-token.js';
 import { memoryStorage } from './in-memory-modules.js';
 import { inheritMembership } from './inherit-membership.js';
+import { nodeTimeoutsOf } from './read-timeouts.js';
 
 /** Dependencies with a default that a program may replace. A node may be given at most one replacement for each. */
 const SINGLETON_PARTS: readonly (readonly [ServiceIdentifier, what: string])[] = [

@@ -3,6 +3,7 @@ import type { ClientProvider } from '../api/node.js';
 import { memoryStorage } from '../deployment/in-memory-modules.js';
 import { ConfigurationError } from '../errors.js';
 import { createNode } from '../node/create-node.js';
+import type { ClosedGroupStatus } from '../status/closed-status.js';
 import type { Group } from '../wiring/group.js';
 import { always, between, type Delay } from './delay-distributions.js';
 import type { Caller, Latency, LatencyComparison, LatencyResult } from './latency-types.js';
@@ -83,7 +84,9 @@ export class LatencyRun<Client> {
     this.#measured = { from: world.now() + warmUpMs, until: world.now() + warmUpMs + durationMs };
     for (const [i, caller] of callers.entries()) this.#schedule(caller, this.#random.split(`caller ${i}`));
     await this.#runUntil(() => world.now() >= this.#measured.until);
-    const statuses = [...world.hosts.values()].flatMap(({ node }) => Object.values(node?.status().groups ?? {}));
+    const statuses: readonly ClosedGroupStatus[] = [...world.hosts.values()].flatMap(({ node }) =>
+      Object.values(node?.status().groups ?? {}),
+    );
     await this.#finishWrites();
     if (this.#samplesMs.size === 0)
       throw new ConfigurationError('BAD_OPTION', `compareLatency: no write started within ${durationMs} ms. Raise durationMs`);

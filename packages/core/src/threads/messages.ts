@@ -1,11 +1,11 @@
 import type { RecoveredRole } from '../actor/actor.js';
 import type { Logger } from '../actor/logger.js';
 import type { Tracing } from '../actor/tracer.js';
-import type { NodeTimeouts } from '../api/node-options.js';
 import type { ThreadUsage } from '../memory/memory-budget.js';
 import type { RoleGauges } from '../status/role-gauges.js';
 import type { TransportCapabilities } from '../transport/transport.js';
 import type { JoinPolicy } from '../wiring/join-policy.js';
+import type { NodeTimeouts } from '../wiring/node-timeouts.js';
 import type { PackedBuffers } from './packed-buffers.js';
 
 // Messages between a node's main thread (sockets, disk, callers) and its worker threads (groups). All of them are structured-cloneable.

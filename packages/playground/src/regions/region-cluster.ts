@@ -1,4 +1,5 @@
 import { colocated, createNode } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import { always, calm, type Delay, quickDisk, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { type Choice, groupOf } from './counter-group.js';
@@ -81,7 +82,8 @@ export class RegionCluster {
 
   /** A node that does not lead. */
   get follower(): string {
-    return this.#nodes.findLast((node) => this.#world.host(node).node?.status().groups.counters?.phase !== 'active') as string;
+    const statusOf = (node: string): ClosedGroupStatus | undefined => this.#world.host(node).node?.status().groups.counters;
+    return this.#nodes.findLast((node) => statusOf(node)?.phase !== 'active') as string;
   }
 
   /** Returns the cost per write, summed over all nodes, while only a client at `node` writes. */

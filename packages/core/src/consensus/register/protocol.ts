@@ -1,9 +1,9 @@
-import type { NodeTimeouts } from '../../api/node-options.js';
 import { ConfigurationError } from '../../errors.js';
 import { type Codec, msgpack } from '../../replication/codec.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
 import type { ProtocolStatus } from '../../status/closed-status.js';
 import type { ProtocolPart } from '../../wiring/group.js';
+import type { NodeTimeouts } from '../../wiring/node-timeouts.js';
 import { withNodeRetry } from '../../wiring/node-timeouts.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { admitted } from '../enrolment/voter-admission.js';

@@ -1,6 +1,6 @@
-import type { NodeTimeouts } from '../../api/node-options.js';
 import type { ProtocolStatus } from '../../status/closed-status.js';
 import type { ProtocolPart } from '../../wiring/group.js';
+import type { NodeTimeouts } from '../../wiring/node-timeouts.js';
 import { withNodeRetry } from '../../wiring/node-timeouts.js';
 import type { Topology } from '../../wiring/topology.js';
 import { admitted } from '../enrolment/voter-admission.js';
