@@ -8,10 +8,16 @@ const keyOf = (name: string): string => `synod playground ${name}`;
  */
 export const takeReloadState = <State>(name: string): State | undefined => {
   try {
-    const saved = JSON.parse(sessionStorage.getItem(keyOf(name)) ?? '{}') as { readonly url?: string; readonly state?: State };
+    const saved = JSON.parse(sessionStorage.getItem(keyOf(name)) ?? '{}') as {
+      readonly url?: string;
+      readonly at?: number;
+      readonly state?: State;
+    };
     sessionStorage.removeItem(keyOf(name));
     const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-    return navigation?.type !== 'navigate' && saved.url === location.href ? saved.state : undefined;
+    // A delayed update of the address may fall between the start of a reload and the unloading of the page.
+    const isFromReplacedPage = navigation?.type === 'reload' && (saved.at ?? 0) >= performance.timeOrigin;
+    return isFromReplacedPage || (navigation?.type !== 'navigate' && saved.url === location.href) ? saved.state : undefined;
   } catch {
     // The browser denies access to the storage if the user blocks cookies.
     return undefined;
@@ -20,4 +26,6 @@ export const takeReloadState = <State>(name: string): State | undefined => {
 
 /** A hook that stores the result of `current` in the tab's storage when the page is unloaded. */
 export const useSavedForReload = <State>(name: string, current: () => State): void =>
-  useWindowEvent('pagehide', () => sessionStorage.setItem(keyOf(name), JSON.stringify({ url: location.href, state: current() })));
+  useWindowEvent('pagehide', () =>
+    sessionStorage.setItem(keyOf(name), JSON.stringify({ url: location.href, at: Date.now(), state: current() })),
+  );
