@@ -6,7 +6,7 @@ const open = playground();
 
 test('the example is compared at once, and one sentence that is in view on every screen summarizes the result', async () => {
   const { page, problems } = await open('regions.html');
-  const result = page.getByText(/is fastest: a write takes \d+ ms on average/);
+  const result = page.getByText(/(is|are) fastest: a write takes \d+ ms on average/);
   await result.waitFor();
   await expect.poll(() => page.getByRole('list', { name: 'average write latency' }).getByRole('listitem').count(), SLOW_POLL).toBe(5);
   for (const [screen, viewport] of SIZES) {
@@ -30,8 +30,9 @@ test('the user enters regions, sees their write latencies, stops the comparison,
   const row = page.getByRole('row', { name: /^Multi-Paxos \(leader in Virginia\)/ });
   await row.waitFor();
   const [paris, frankfurt, virginia] = (await row.getByRole('cell').allTextContents()).map(Number.parseFloat) as [number, number, number];
-  expect(virginia).toBeGreaterThan(90);
-  expect(Math.min(paris, frankfurt)).toBeGreaterThan(180);
+  // Among three nodes, each write takes one round trip across the Atlantic.
+  expect(Math.min(paris, frankfurt, virginia)).toBeGreaterThan(90);
+  expect(Math.max(paris, frankfurt, virginia)).toBeLessThan(130);
   await page.getByRole('button', { name: 'stop' }).click();
   await page.getByRole('button', { name: 'compare again' }).waitFor();
   await page.getByLabel('protocol of the program').selectOption('Multi-Paxos (leader in Virginia)');
@@ -61,7 +62,7 @@ test('a rate above the limit is refused, and a renamed region gets its own round
   };
   await page.getByLabel('writes per second in Paris').fill('80');
   // Results that arrive meanwhile must not overwrite the text.
-  await page.getByText(/is fastest/).waitFor();
+  await page.getByText(/(is|are) fastest/).waitFor();
   await page.getByLabel('writes per second in Paris').press('Tab');
   await page.getByText('Enter a number from 0 to 50. The comparison still uses 5.').waitFor();
   await enter('name of region 1', 'Tokyo');

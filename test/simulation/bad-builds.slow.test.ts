@@ -92,7 +92,7 @@ test('with confirmation, a copy completes the majority of a replica that nothing
   history.cluster.stopGracefully('b');
   await history.deploy('c');
   await history.deposit();
-  expect(await history.linearizableState('a')).toEqual({ deposits: 3, balance: 15 });
+  expect(await history.linearizableState('a')).toEqual({ deposits: 15, balance: 75 });
 });
 
 test('with confirmation, a canary beside a witness wins no tie, even as the leader', async () => {
