@@ -22,6 +22,8 @@ const MAX_PAGES = 5;
  * Time in ms to wait for this node's other pages to report that they are streaming, before this one connects. Later replies still count.
  */
 const TAB_DISCOVERY_MS = 100;
+/** The same for a page that has found too many others. Late replies would otherwise make it alternate between live and refused. */
+const CROWDED_TAB_DISCOVERY_MS = 5_000;
 
 /** The callbacks through which `follow` delivers a node's live status feed to the dashboard, and reports the loss of that feed. */
 export interface Listener {
@@ -62,10 +64,11 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
   };
   const listen = (): void => {
     disconnect();
+    const discoveryMs = pages >= MAX_PAGES ? CROWDED_TAB_DISCOVERY_MS : TAB_DISCOVERY_MS;
     pages = 0;
     discoveryId = `${Math.random()}`;
     siblings.postMessage({ whoIsHere: discoveryId });
-    timer = setTimeout(connect, TAB_DISCOVERY_MS);
+    timer = setTimeout(connect, discoveryMs);
   };
   const connect = (): void => {
     let isOpen = false;
