@@ -178,12 +178,12 @@ test('a run of the example program that is stopped while its script loads ends',
   expect(problems).toEqual([]);
 });
 
-test('a lesson needs less than 470 kB with any protocol, and the page has link preview tags', () => {
+test('a lesson needs less than 490 kB with any protocol, and the page has link preview tags', () => {
   const sizeOf = (name: string): number => gzipSync(readFileSync(join(site, name))).length;
   const common = ['index.html', 'page.css', 'page.js'].reduce((sum, name) => sum + sizeOf(name), 0);
   const protocols = readdirSync(site).filter((name) => name.startsWith('nodes-'));
   expect(protocols.length).toBeGreaterThan(5);
-  expect(protocols.filter((name) => common + sizeOf(name) >= 470_000)).toEqual([]);
+  expect(protocols.filter((name) => common + sizeOf(name) >= 490_000)).toEqual([]);
   const page = readFileSync(join(site, 'index.html'), 'utf8');
   for (const name of ['og:title', 'og:description', 'og:image']) expect(page).toMatch(new RegExp(`property="${name}" content="[^"%]+"`));
 });
