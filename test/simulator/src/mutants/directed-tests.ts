@@ -58,6 +58,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['counted-by-name', `${LOG}/leader/members/members.slow.test.ts`, 'does not count as its predecessor'],
   ['new-log-taken-for-free', `${LOG}/acceptor/log-voting-eligibility.test.ts`, 'settled era as its truncation point'],
   ['round-again', `${LOG}/leader/members/member-elections.slow.test.ts`, 'reuses none of them'],
+  ['unready-replacement', `${LOG}/leader/peers/learner-tracker.test.ts`, 'only for the generation that sent it'],
   ['endless-change', `${LOG}/leader/members/members.slow.test.ts`, 'needs the state of a crashed learner waits'],
   ['move-without-electors', `${LOG}/leader/members/member-quorums.slow.test.ts`, 'too few nodes respond to elect the next one'],
   ['callers-sent-to-and-fro', `${LOG}/leader/request-forwarder.test.ts`, 'does not bounce requests'],

@@ -437,15 +437,6 @@ const ROWS: readonly Row[] = [
       ...SETTLED_WITHOUT_B,
     ],
   ],
-  // The operator repeats the request for the replacement just when the new machine has started.
-  [
-    'unready-replacement',
-    'NewcomersReady',
-    'multi-paxos-members',
-    3,
-    1,
-    [ask('a', 45), pass(1500), { do: 'lose disk', node: 'b', gone: 416 }, change({ replace: 'b' }, 5000)],
-  ],
   // The acceptor c receives many votes and truncations at once, while its disk is slow.
   [
     'two-checkpoints-at-once',
