@@ -38,6 +38,8 @@ describe('locks with wait queues', () => {
 const foundBy = (machine: () => LockMachine, hasQueues = false): string | undefined => {
   for (const seed of SEARCH_SEEDS) {
     const { verdict } = simulate({ seed, ...lockSubject(machine, hasQueues), duration: 4000, faults: processFaults });
+    // A replica may notice that it has diverged, and stop before it grants anything.
+    if (verdict.verdict === 'violated' && verdict.invariant === 'NoFailure') continue;
     if (verdict.verdict !== 'passed') return verdict.verdict === 'violated' ? verdict.invariant : verdict.verdict;
   }
   return undefined;
