@@ -64,11 +64,12 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
   };
   const listen = (): void => {
     disconnect();
-    const discoveryMs = pages >= MAX_PAGES ? CROWDED_TAB_DISCOVERY_MS : TAB_DISCOVERY_MS;
+    const wasCrowded = pages >= MAX_PAGES;
     pages = 0;
     discoveryId = `${Math.random()}`;
     siblings.postMessage({ whoIsHere: discoveryId });
-    timer = setTimeout(connect, discoveryMs);
+    // After the long wait, count again: another page may have taken the free place meanwhile.
+    timer = wasCrowded ? setTimeout(listen, CROWDED_TAB_DISCOVERY_MS) : setTimeout(connect, TAB_DISCOVERY_MS);
   };
   const connect = (): void => {
     let isOpen = false;
