@@ -137,6 +137,8 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
   defineProperty(target: object, key: string | symbol, descriptor: PropertyDescriptor): boolean {
     if (descriptor.get !== undefined || descriptor.set !== undefined)
       throw new NotPlainError(` would have a getter or setter, ${String(key)}`);
+    if (typeof key === 'string' && this.#isHiddenBy(key, descriptor))
+      throw new NotPlainError(` would have a property that is not enumerable, ${key}`);
     if (target === this.#placeholder && typeof key === 'string' && this.#isAssignment(key, descriptor)) {
       this.write(key, rawOf(descriptor.value));
       return true;
@@ -149,6 +151,11 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
     if (enumerable || this.#isLength(key)) this.write(key, rawOf(value));
     else this.remove(key);
     return true;
+  }
+
+  /** Returns true if a definition leaves a property that no write could record. Log format 11 removes it instead. */
+  #isHiddenBy(key: string, { enumerable }: PropertyDescriptor): boolean {
+    return activeTransaction()?.followsFormat12 === true && !this.#isLength(key) && !(enumerable ?? this.hasOwn(key));
   }
 
   /** Returns true if a definition leaves an ordinary property, which needs no mirror. A mirror changes the digests of an array's methods. */
