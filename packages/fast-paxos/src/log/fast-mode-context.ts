@@ -1,6 +1,6 @@
 import type { Placement } from '@synod/core/multi-paxos';
 
-/** What a `FastMode` knows about its group. Read it in the policy's methods, because the members and round trips change. */
+/** The state of the group, as given to a `FastMode`. Read it in the policy's methods, because the members and round trips change. */
 export interface FastModeContext {
   /** This node, which is the leader whenever `reasonToClose` is called. */
   readonly node: string;
