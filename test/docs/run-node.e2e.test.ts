@@ -78,7 +78,7 @@ test('the encrypted storage keeps a post across a restart, and refuses another k
   expect(await launch('encrypted', withKey(8)).code).toBeGreaterThan(0);
 });
 
-test("the operating manual's counter continues after a restart", async () => {
+test('a counter continues after a restart', async () => {
   const { start, url } = await open();
   for (const total of ['1\n', '2\n']) {
     const program = await start('counter');

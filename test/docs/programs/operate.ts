@@ -5,7 +5,6 @@ import { COUNTERS, FILE, TEST_PLACES, ZMQ } from '../snippets.js';
 const PAUSE = 'await new Promise((resolve) => setTimeout(resolve, 5));';
 
 export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/operate.md': [{ file: 'test/docs/run/counter.mjs' }],
   'docs/reference/recovery.md': [
     {
       before: [
