@@ -36,10 +36,7 @@ await node.stop();`,
       expected: 2,
     },
   ],
-  'docs/extend/plugins.md': [
-    { file: 'examples/dependency-injection/src/audited-acceptor.ts' },
-    { file: 'test/core/consensus/multi-paxos/injection/compression.ts' },
-  ],
+  'docs/extend/plugins.md': [{ file: 'examples/dependency-injection/src/audited-acceptor.ts' }],
   'docs/apps/choose-a-protocol.md': [{ file: 'examples/fast-paxos-plugin/src/regions.ts' }],
   'docs/apps/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
   'docs/extend/protocol.md': [
