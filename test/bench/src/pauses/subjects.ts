@@ -42,7 +42,7 @@ const BYTES = { customer: 70, key: 10, object: 300 };
 const OBJECTS_PER_CUSTOMER = 2;
 const FILL_BATCH = { customers: 1000, etcd: 128 };
 /** The flags that `docs/performance.md` advises for a large heap on few cores. */
-const LARGE_HEAP_FLAGS = ['--v8-pool-size=1', '--no-memory-reducer'];
+const LARGE_HEAP_FLAGS = ['--v8-pool-size=1', '--no-allocation-site-pretenuring', '--memory-reducer-gc-count=0', '--no-parallel-scavenge'];
 
 /** Returns the budget that `docs/performance.md` advises. */
 const budgetFor = (dataBytes: number, objects: number): number =>
