@@ -1,11 +1,12 @@
-import { ArrayView } from './array-view.js';
+import { trackArray } from './array-view.js';
 import { CollectionView } from './collection-view.js';
 import { type Leaf, LeafView } from './leaf-view.js';
 import { MAP, RECORD, SET } from './native-container-operations.js';
-import { isObject, OwnedObject, type TrackerFactory } from './owned-object.js';
+import { isObject, OWNED_FIELDS, OwnedObject, type TrackerFactory } from './owned-object.js';
 import { isDense, kindOf } from './plain-data.js';
 import { GUARD } from './record-guard.js';
-import { RecordView, recordKeys } from './record-view.js';
+import { recordKeys, trackRecord } from './record-view.js';
+import { sizedRecord } from './sized-record.js';
 import { isTemporal } from './temporal-values.js';
 
 /** The kinds of containers in a replicated value. The numbers are persisted in snapshots. */
@@ -126,18 +127,16 @@ export const append = (raw: object, shape: Shape, key: unknown, value: unknown):
   else (shape === Shape.Map ? MAP : RECORD).set(raw, key, value);
 };
 
-const trackRecord: TrackerFactory = (raw) => new RecordView(raw);
-const trackArray: TrackerFactory = (raw) => new ArrayView(raw);
 const trackCollection: TrackerFactory = (raw) => new CollectionView(raw);
 const trackLeaf: TrackerFactory = (raw) => new LeafView(raw);
 
 /**
- * Creates an empty container that is owned by a replicated value. A dense array starts with `length` holes, which the caller fills by
- * index. If it grew from nothing, V8 would reserve 17 items for the first one.
+ * Creates an empty container that is owned by a replicated value, with room for `length` entries. A dense array starts with holes,
+ * which the caller fills by index. If it grew from nothing, V8 would reserve 17 items for the first one.
  */
 export const ownedEmptyOf = (shape: Shape, length: number): object =>
   new OwnedObject(
-    shape === Shape.Array && length > 0 ? new Array(length) : emptyOf(shape),
+    shape === Shape.Record ? sizedRecord(OWNED_FIELDS + length) : shape === Shape.Array && length > 0 ? new Array(length) : emptyOf(shape),
     shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection,
   );
 

@@ -15,6 +15,8 @@ export interface Tracker {
   expose(): object;
   /** Read access to a plain object, `Map` or `Set` that reflects the deletions which are deferred until commit. */
   readonly table?: TableReader | undefined;
+  /** Called once a write that replaced or deleted the object is committed. */
+  onRemoved?(): void;
 }
 
 export type TrackerFactory = (raw: never) => Tracker;
@@ -32,6 +34,11 @@ class PrivateFieldTarget {
   }
 }
 
+const NO_MARK = -1;
+
+/** The number of private fields of `OwnedObject`. V8 adds fields to an array three at a time, so a fourth would cost each 24 bytes. */
+export const OWNED_FIELDS = 3;
+
 /**
  * Marks the objects that belong to a replicated value. Private fields are invisible to programs and, unlike a `WeakMap` with millions of
  * keys, never pause the process to rehash.
@@ -39,11 +46,10 @@ class PrivateFieldTarget {
 export class OwnedObject extends PrivateFieldTarget {
   /** The `Tracker` that intercepts access to this object or, until the first access, the function that creates it. */
   #tracker: Tracker | TrackerFactory;
-  #mayBeShared = false;
   /** Identifies the object in write digests. It is replicated state: the log determines it, snapshots keep it, and no read changes it. */
   #id = 0;
-  /** The position at which a `WriteRecorder` has last introduced the object. */
-  #mark = -1;
+  /** The lowest bit is `mayBeShared`. The others hold the mark: the position at which a `WriteRecorder` has last introduced the object. */
+  #flags = NO_MARK << 1;
 
   constructor(raw: object, factory: TrackerFactory) {
     super(raw);
@@ -74,16 +80,21 @@ export class OwnedObject extends PrivateFieldTarget {
   }
 
   static markOf(value: object): number {
-    return #mark in value ? value.#mark : -1;
+    return #flags in value ? value.#flags >> 1 : NO_MARK;
   }
 
   static setMark(value: object, mark: number): void {
-    if (#mark in value) value.#mark = mark;
+    if (#flags in value) value.#flags = (mark << 1) | (value.#flags & 1);
   }
 
   /** Like `tracker`, but creates none. */
   static existingTracker(value: object): Tracker | undefined {
     return #tracker in value && typeof value.#tracker !== 'function' ? value.#tracker : undefined;
+  }
+
+  /** Drops the `Tracker` of an object that a write has removed from its place, unless the value may hold it elsewhere. */
+  static dropTracker(value: object, factory: TrackerFactory): void {
+    if (#tracker in value && !OwnedObject.mayBeShared(value)) value.#tracker = factory;
   }
 
   static table(value: object): TableReader | undefined {
@@ -92,11 +103,11 @@ export class OwnedObject extends PrivateFieldTarget {
 
   /** Records that a command stored an object that is already in the state, so the state may now reference it more than once. */
   static share(value: object): void {
-    if (#mayBeShared in value) value.#mayBeShared = true;
+    if (#flags in value) value.#flags |= 1;
   }
 
   static mayBeShared(value: object): boolean {
-    return #mayBeShared in value && value.#mayBeShared;
+    return #flags in value && (value.#flags & 1) === 1;
   }
 }
 

@@ -239,8 +239,8 @@ export class SnapshotReader {
     return this.#root.value;
   }
 
-  #open(shape: Shape, minLength: number): void {
-    const raw = ownedEmptyOf(shape, minLength);
+  #open(shape: Shape, minItems: number): void {
+    const raw = ownedEmptyOf(shape, shape === Shape.Array ? minItems : minItems >>> 1);
     this.#objects.push(raw);
     this.#attach(raw);
     this.#stack.push({ raw, shape, hasKey: false, key: undefined, length: 0 });
