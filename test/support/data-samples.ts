@@ -13,6 +13,8 @@ export const ALLOWED: readonly (readonly [name: string, create: () => unknown])[
   ...VIEW_CLASSES.map((View) => [View.name, () => new View(Uint8Array.from({ length: 16 }, (_, i) => i).buffer)] as const),
   ['a part of a Float16Array', () => Float16Array.of(1, 0.5, -0.25).subarray(1)],
   ['an ArrayBuffer and a Buffer', () => [Uint8Array.of(1).buffer, Buffer.of(2)]],
+  ['pooled Buffers', () => [Buffer.from('a'), Buffer.from('b')]],
+  ['adjacent parts of one buffer', () => ((all) => [all.subarray(1), all.subarray(0, 1), all.subarray(1, 1)])(Int16Array.of(1, 2))],
   ['collections and dates', () => new Map([[new Date(5), new Set([new Date(Number.NaN)])]])],
   ['primitives', () => [-0, Number.NaN, -(2n ** 70n), '\ud800', undefined, null]],
   ['an object without a prototype', () => Object.assign(Object.create(null), { toJSON: 'a', constructor: 'b' })],
@@ -65,6 +67,18 @@ export const REFUSED: readonly (readonly [problem: string, create: () => unknown
   [' has the key count', () => Object.assign(new Array(2), { 0: 1, count: 1 })],
   [' has the key zone', () => Object.assign(new Date(0), { zone: 'UTC' })],
   [' has the key label', () => Object.assign(new Temporal.Instant(0n), { label: 'a' })],
+  [' has the key unit', () => Object.assign(new Float32Array(2), { unit: 'm' })],
+  [' has the key name', () => Object.assign(Buffer.of(), { name: 'a' })],
+  [' has the key cursor', () => Object.assign(new DataView(new ArrayBuffer(1)), { cursor: 0 })],
+  [' has the key hits', () => Object.defineProperty(new Map(), 'hits', { value: 1 })],
+  [' has the property id, which is not enumerable', () => Object.defineProperty({ name: 'a' }, 'id', { value: 1 })],
+  [' has a resizable buffer', () => new ArrayBuffer(1, { maxByteLength: 2 })],
+  [' has a resizable buffer', () => new Uint8Array(new SharedArrayBuffer(1, { maxByteLength: 2 }))],
+  [' has a buffer that was transferred', () => ((view) => view.buffer.transfer() && view)(new DataView(new ArrayBuffer(1)))],
+  ['.tail shares bytes', () => ((all) => ({ all, tail: all.subarray(1) }))(Uint8Array.of(1, 2))],
+  ['.view shares bytes', () => ((buffer) => ({ buffer, view: new DataView(buffer, 1) }))(new ArrayBuffer(2))],
+  [' is a RegExp', () => /a/g],
+  [' is a String', () => Object('a')],
 ];
 
 /** Describes the types, contents and shared objects of data, with no code of the product. Deep equality ignores the contents of `Temporal`. */

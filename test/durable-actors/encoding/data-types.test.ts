@@ -66,6 +66,43 @@ test.each(REFUSED)('data is refused everywhere if it%s', async (problem, create)
   await expectRefusals(cell, problem);
 });
 
+test('a state cannot have a getter, whose value an argument or result keeps', async () => {
+  const create = () => ({
+    get total() {
+      return 1;
+    },
+  });
+  class Sums extends cellOf(create) {
+    override state = { part: new Map<string, unknown>() };
+    set() {
+      this.state.part.set('a', [create()]);
+    }
+    define() {
+      Object.defineProperty(this.state, 'total', { get: () => 1, enumerable: true });
+    }
+  }
+  const sums = (await testActors(durableActors({ actors: { Sums } }))).actors.Sums('a');
+  await expect(sums.store()).rejects.toThrow('state.part.total is a getter');
+  await expect(sums.set()).rejects.toThrow('state.part.get("a")[0].total is a getter');
+  await expect(sums.define()).rejects.toThrow('total is a getter');
+  expect([await sums.give(), await sums.put(create())]).toEqual([{ part: { total: 1 } }, { total: 1 }]);
+  class Initial extends DurableActor {
+    state = create();
+  }
+  await expect(testActors(durableActors({ actors: { Initial } }))).rejects.toThrow('state.total is a getter');
+});
+
+test('a hidden property is refused at the top of a state that has other fields than the initial one', async () => {
+  class Hiding extends DurableActor {
+    state = {};
+    hide() {
+      this.state = Object.defineProperty({ name: 'a' }, 'id', { value: 1 });
+    }
+  }
+  const { actors } = await testActors(durableActors({ actors: { Hiding } }));
+  await expect(actors.Hiding('a').hide()).rejects.toThrow('state has the property id');
+});
+
 test('an argument or result with a symbol key is refused', async () => {
   const create = () => ({ [Symbol('a')]: 1 });
   const cell = (await start(create)).Cell('a');

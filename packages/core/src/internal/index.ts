@@ -99,6 +99,7 @@ export { withLegacyTypes } from '../replication/values/legacy-types.js';
 export type { CallHint, NonDataHint } from '../replication/values/non-data-hint.js';
 export { inThisRealm } from '../replication/values/other-realms.js';
 export { plainData } from '../replication/values/plain-data-codec.js';
+export { pathTo, stepTo } from '../replication/values/property-paths.js';
 export { mutatorsOf } from '../replication/values/read-only-methods.js';
 export { isTemporal } from '../replication/values/temporal-values.js';
 export { losslessData } from '../replication/values/value-codecs.js';

@@ -3,6 +3,7 @@ import type { Newable, ResolutionContext } from 'inversify';
 import { EMPTY, type ObservableInput } from 'rxjs';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { encodeValue, MAX_VALUE_BYTES } from '../encoding/values.js';
+import { refuseGetters } from '../state/getters.js';
 import type { DurableActor } from './durable-actor.js';
 import { History } from './history.js';
 import type { RegisteredClass } from './registered-class.js';
@@ -18,6 +19,7 @@ export const createActor = (actorClass: RegisteredClass, container: Resolver): D
 const checkInstantiation = (actorClass: RegisteredClass, container: Resolver): void => {
   const instance = createActor(actorClass, container);
   encodeValue('state', actorClass.getStateField(instance), MAX_VALUE_BYTES);
+  refuseGetters(actorClass.getStateField(instance));
   const { migrations } = instance as { migrations?: unknown };
   if ((Array.isArray(migrations) || isPlainObject(migrations)) && typeof Object.values(migrations)[0] === 'function')
     throw new Error('its migrations are an instance field, and would never run. Declare them static');

@@ -57,7 +57,8 @@ export const copyWithoutViews = <Value>(
       for (const item of local) if (room >= 0) copy.add(visit(item, depth + 1));
     } else if (local instanceof Date) copies.set(value, new Date(local.getTime()));
     else if (local instanceof ArrayBuffer || ArrayBuffer.isView(local)) {
-      room -= local.byteLength;
+      // The length of a `DataView` throws once its buffer has been transferred.
+      if (isData) room -= local.byteLength;
       copies.set(value, value);
     }
     return copies.get(value) ?? value;

@@ -1,5 +1,5 @@
 import { RefusedError } from '@synod/core';
-import { type FieldPath, newFieldPaths, parentOf } from '@synod/core/internal';
+import { type FieldPath, newFieldPaths, parentOf, problemOf } from '@synod/core/internal';
 import type { RegisteredClass } from '../api/registered-class.js';
 import type { ClassRecord } from '../encoding/class-record.js';
 import { markPermanent } from '../encoding/permanent-error.js';
@@ -104,7 +104,9 @@ export class LoadedState {
   /** Encodes a state with its declared fields first, so that their order does not count as a change. `changes` covers what was done to the loaded state. */
   encode(state: Fields, changes = NO_HINT): EncodedValue {
     const hint = isLossless(this.encoded) ? NO_HINT : changes;
-    if (hasKeys(state, this.#declared)) return encodeValue('state', state, undefined, hint, this.#maxWorkBytes);
+    // A copy would lack the property that the encoder must refuse.
+    if (hasKeys(state, this.#declared) || problemOf(state) !== undefined)
+      return encodeValue('state', state, undefined, hint, this.#maxWorkBytes);
     const names = [...this.#declared.filter((field) => Object.hasOwn(state, field)), ...Object.keys(state)];
     return encodeValue('state', Object.fromEntries(names.map((field) => [field, state[field]])), undefined, hint, this.#maxWorkBytes);
   }

@@ -4,6 +4,7 @@ import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type EncodingHint, minJsonSize } from '../encoding/values.js';
 import { copyWithoutViews, MAX_DEPTH, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
+import { getterError, refuseGetters } from './getters.js';
 import { type BuiltIn, disableMutators, hasDisabledMutators, isBuiltIn, type RefuseChange } from './read-only-objects.js';
 
 type Data = Record<PropertyKey, unknown>;
@@ -135,6 +136,12 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
       }
   }
 
+  /** Throws `RefusedError` (`NOT_PLAIN_DATA`) if the method has put an object with a getter into `state`. */
+  checkGetters(state: object): void {
+    if (this.#assigned !== undefined) refuseGetters(state, this.#assigned);
+    if (this.#builtIns !== undefined) refuseGetters(state, this.#builtIns);
+  }
+
   /** Returns what the method sees in place of a value of the state. */
   view<Value>(value: Value): Value {
     if (!isObject(value)) return value;
@@ -218,6 +225,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     this.isWritten = true;
     this.isJson = false;
     if (typeof key === 'symbol' && descriptor.enumerable) refuseSymbolKey(key);
+    if (typeof key === 'string' && (descriptor.get ?? descriptor.set) !== undefined) throw getterError(`the state's property ${key}`);
     if (isObject(descriptor.value)) this.adopt(descriptor.value, target);
     return Reflect.defineProperty(target, key, descriptor);
   }

@@ -150,6 +150,7 @@ export class TurnState {
     // Encoding reads every field.
     const needsCommit = hasOtherEffects || this.#mustStoreInitialState;
     const encoded = this.#guard.isWritten || isLossless(loaded.encoded) ? loaded.encode(state, this.#guard) : loaded.encoded;
+    this.#guard.checkGetters(state);
     this.#checkForLostWrites(state, method, wasAsync);
     this.#checkFields(state, method);
     if (!needsCommit && encoded === loaded.encoded && this.#isLoadRepeatable()) return undefined;

@@ -2,9 +2,10 @@ import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, S
 import { problemOf, withArticle } from './data-types.js';
 import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { ABSENT, digestOf, digestOfWrite, locationOf } from './mutation-digest.js';
-import { isForeign, isObject, OwnedObject, rawOf } from './owned-object.js';
+import { ExposedBuffer, isForeign, isObject, OwnedObject, rawOf } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { stepTo } from './property-paths.js';
+import { type Binary, bufferOf, findSharedBytes, SHARED_BYTES_PROBLEM } from './shared-bytes.js';
 import { isTemporal } from './temporal-values.js';
 import { keptPartError, type WriteRecorder } from './write-recorder.js';
 
@@ -56,6 +57,8 @@ export class Adopter {
   order = 0;
   readonly #copies = new Map<object, unknown>();
   readonly #pendingCopies: PendingCopy[] = [];
+  /** The originals of the binary data that was copied under the rules of log format 12. */
+  #binaries: Binary[] | undefined;
 
   /** With `assignsIds`, each copy gets an id that follows from its location, and `digest` covers the ids. */
   constructor(
@@ -66,10 +69,30 @@ export class Adopter {
   ) {}
 
   /**
-   * Returns a deep copy of `value` whose objects belong to the replicated value. Its root gets this `id`. Throws `NotPlainError` if the
-   * policy refuses it, or if it is nested endlessly.
+   * Returns a deep copy of `value` whose objects belong to the replicated value. Throws `NotPlainError` if the policy refuses it, or if
+   * it is nested endlessly.
    */
-  adopt(value: unknown, id = 0): unknown {
+  adopt(value: unknown): unknown {
+    const copy = this.adoptPart(value);
+    const shared = this.#binaries && findSharedBytes(this.#binaries);
+    if (shared !== undefined) this.#drop(shared, SHARED_BYTES_PROBLEM);
+    return copy;
+  }
+
+  /** Call it once the copies of `adoptPart` are in the value. Refuses binary data that shared bytes with another part of that value. */
+  checkParts(isInValue: (raw: object) => boolean): void {
+    const binaries = this.#binaries;
+    if (binaries === undefined) return;
+    const owners = Map.groupBy(
+      binaries.filter(({ byteLength }) => byteLength > 0),
+      (binary) => ExposedBuffer.ownerOf(bufferOf(binary)),
+    );
+    const shared = findSharedBytes(binaries) ?? [...owners].find(([owner]) => owner !== undefined && isInValue(owner))?.[1][0];
+    if (shared !== undefined) this.#drop(this.#copies.get(shared), SHARED_BYTES_PROBLEM);
+  }
+
+  /** Like `adopt`, for one of the parts that a command has stored. Its root gets this `id`. */
+  adoptPart(value: unknown, id = 0): unknown {
     const root = this.#visit(value, 0, id);
     for (let next = this.#pendingCopies.pop(); next !== undefined; next = this.#pendingCopies.pop()) {
       const { shape, keys, values } = next.contents;
@@ -114,6 +137,7 @@ export class Adopter {
     if (kind === 'leaf' && (hasFormat12Types || !isTemporal(value))) {
       if (!ArrayBuffer.isView(value)) this.#reportLostData(value, kind);
       const image = imageOf(value as Leaf);
+      if (hasFormat12Types && typeof image === 'object') (this.#binaries ??= []).push(value as Binary);
       if (this.recorder === undefined) this.#record(this.assignsIds ? id : undefined, digestOfImage(image));
       return this.#identified(ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image)), id);
     }

@@ -1,5 +1,7 @@
 import { areNative } from '../../encoding/native-bytes.js';
+import { nodeProcess } from '../../node-process.js';
 import { isDense, kindOf } from './plain-data.js';
+import { type Binary, bufferOf } from './shared-bytes.js';
 import { TEMPORAL_TYPES } from './temporal-values.js';
 
 /*
@@ -80,7 +82,19 @@ export const dataTypeOf = (value: object): DataType | undefined => {
  */
 export const problemOf = (value: object, type = dataTypeOf(value)): string | undefined => {
   if (type === undefined) return ` is ${describeUnlisted(value)}`;
-  const key = symbolKeyOf(value) ?? (type === 'Object' || ArrayBuffer.isView(value) ? undefined : namedKeyOf(value));
+  const symbol = symbolKeyOf(value);
+  if (symbol !== undefined) return lostKeyProblem(symbol);
+  if (type === 'Object') {
+    const names = Object.getOwnPropertyNames(value);
+    if (names.length === Object.keys(value).length) return undefined;
+    return ` has the property ${names.find((name) => !isEnumerable(value, name))}, which is not enumerable`;
+  }
+  if (type === 'ArrayBuffer' || ArrayBuffer.isView(value)) {
+    const { detached, resizable, growable } = bufferOf(value as Binary) as Partial<ArrayBuffer & SharedArrayBuffer>;
+    if (detached) return ' has a buffer that was transferred';
+    if (resizable || growable) return ' has a resizable buffer (use a copy of fixed length)';
+  }
+  const key = namedKeyOf(value, type);
   return key === undefined ? undefined : lostKeyProblem(key);
 };
 
@@ -98,16 +112,32 @@ const describeUnlisted = (value: object): string => {
   return `${what} (convert it to plain data)`;
 };
 
+const isEnumerable = (value: object, key: PropertyKey): boolean => Object.prototype.propertyIsEnumerable.call(value, key);
+
 /** Libraries hide their own marks, which are no data. */
 const symbolKeyOf = (value: object): symbol | undefined => {
-  for (const key of Object.getOwnPropertySymbols(value)) if (Object.prototype.propertyIsEnumerable.call(value, key)) return key;
+  for (const key of Object.getOwnPropertySymbols(value)) if (isEnumerable(value, key)) return key;
   return undefined;
 };
 
-/** Returns a property of a collection or date. The result of a regular expression's match keeps its properties. */
-const namedKeyOf = (value: object): string | undefined => {
-  if (!Array.isArray(value)) return Object.keys(value)[0];
-  // `Object.keys` would create a string for each index.
-  if (Object.hasOwn(value, 'index') || (isDense(value) && Object.values(value).length === value.length)) return undefined;
-  return Object.keys(value).find((key) => String(Number(key) >>> 0) !== key || Number(key) >= value.length);
+/** It compares the properties of typed arrays without listing their indices. `deep-equal-support.ts` later replaces the export. */
+const isDeepStrictEqual = nodeProcess()?.getBuiltinModule?.('node:util').isDeepStrictEqual;
+
+/**
+ * Returns a property of any object but a plain one. The result of a regular expression's match keeps its properties. Listing keys creates a
+ * string for each index, which takes twenty times as long as these checks, so the hidden properties of arrays count as marks.
+ */
+const namedKeyOf = (value: object, type: DataType): string | undefined => {
+  if (Array.isArray(value)) {
+    if (Object.hasOwn(value, 'index') || (isDense(value) && Object.values(value).length === value.length)) return undefined;
+  } else if (ArrayBuffer.isView(value) && type !== 'DataView') {
+    if (isDeepStrictEqual?.(value, Uint8Array.prototype.subarray.call(value))) return undefined;
+  } else return Object.getOwnPropertyNames(value).find((name) => !isHiddenMethod(value, name));
+  return Object.keys(value).find((key) => String(Number(key) >>> 0) !== key || Number(key) >= (value as unknown[]).length);
+};
+
+/** The guards of Synod and of immer override the methods of a collection or date in this way. */
+const isHiddenMethod = (object: object, name: string): boolean => {
+  const { enumerable, get, value } = Object.getOwnPropertyDescriptor(object, name) as PropertyDescriptor;
+  return !enumerable && typeof (get ?? value) === 'function';
 };

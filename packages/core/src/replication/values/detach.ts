@@ -3,12 +3,13 @@ import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './c
 import { problemOf } from './data-types.js';
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
-import { copyOfLeaf, type Leaf } from './leaf-view.js';
+import { copyOfLeaf, currentOf, type Leaf } from './leaf-view.js';
 import { isObject, OwnedObject, rawOf } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
 import { GUARD, refuseMethod, VALUE_MEMBERS } from './record-guard.js';
 import { OVERSIZED, resultLimit } from './result-limit.js';
+import { type Binary, findSharedBytes, SHARED_BYTES_PROBLEM } from './shared-bytes.js';
 
 const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, GUARD, null]);
 
@@ -53,6 +54,7 @@ const detachObject = (root: object, instances: 'keep' | 'copy' | AdoptionPolicy,
   const copies = new Map<object, object>();
   const unfilled: (readonly [copy: object, contents: Contents, foreignDepth: number])[] = [];
   let foreignDepth = 0;
+  let binaries: Binary[] | undefined;
   /** A lower bound of the encoded size. A shared object counts once, as in the lossless encoding. */
   let bytes = 0;
   const visit = (input: unknown): unknown => {
@@ -72,6 +74,7 @@ const detachObject = (root: object, instances: 'keep' | 'copy' | AdoptionPolicy,
     }
     if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
       bytes += value.byteLength;
+      if (policy?.hasFormat12Types) (binaries ??= []).push(currentOf(value) as Binary);
       if (!isOwned || bytes > maxBytes) {
         copies.set(value, value);
         return value;
@@ -102,5 +105,7 @@ const detachObject = (root: object, instances: 'keep' | 'copy' | AdoptionPolicy,
     foreignDepth = depth;
     for (let i = 0; i < values.length && bytes <= maxBytes; i++) append(copy, shape, visit(keys?.[i]), visit(values[i]));
   }
+  const shared = binaries && findSharedBytes(binaries);
+  if (shared !== undefined) throw resultError(root, rawOf(shared), SHARED_BYTES_PROBLEM);
   return bytes > maxBytes ? OVERSIZED : result;
 };

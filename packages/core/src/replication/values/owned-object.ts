@@ -11,8 +11,8 @@ export interface TableReader {
 
 /** Intercepts access to one object of a replicated value. */
 export interface Tracker {
-  /** Returns the object that commands and queries get in place of the underlying one, so that their writes are tracked. */
-  expose(): object;
+  /** Returns the object that commands and queries get in place of the underlying one, so that their writes are tracked. `parent` holds it under `key`. */
+  expose(parent?: object, key?: unknown): object;
   /** Read access to a plain object, `Map` or `Set` that reflects the deletions which are deferred until commit. */
   readonly table?: TableReader | undefined;
   /** Called once a write that replaced or deleted the object is committed. */
@@ -127,6 +127,24 @@ export class Substitute extends PrivateFieldTarget {
   /** Makes a substitute an ordinary object. */
   static release(value: object): void {
     if (#raw in value) value.#raw = undefined;
+  }
+}
+
+/** Marks the buffer through which code sees binary data of the value, so that further views of it can be traced to that `owner`. */
+export class ExposedBuffer extends PrivateFieldTarget {
+  #owner: object | undefined;
+
+  constructor(buffer: object, owner: object) {
+    super(buffer);
+    this.#owner = owner;
+  }
+
+  static ownerOf(buffer: object): object | undefined {
+    return #owner in buffer ? buffer.#owner : undefined;
+  }
+
+  static release(buffer: object): void {
+    if (#owner in buffer) buffer.#owner = undefined;
   }
 }
 

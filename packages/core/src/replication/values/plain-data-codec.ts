@@ -1,11 +1,13 @@
 import { RefusedError } from '../../errors.js';
 import { type Codec, msgpack } from '../codec.js';
 import { dataTypeOf, lostKeyProblem, problemOf } from './data-types.js';
+import { locate } from './find-path.js';
 import { isFormat12Type, usesLegacyTypes } from './legacy-types.js';
 import { fitsIn64Bits } from './lossless-encoding.js';
 import { encodeFromAnyRealm } from './other-realms.js';
 import { MAX_NESTING_DEPTH } from './plain-copy.js';
 import { stepTo, stepToKey } from './property-paths.js';
+import { type Binary, findSharedBytes, SHARED_BYTES_PROBLEM } from './shared-bytes.js';
 import { VisitedSet } from './visited-set.js';
 
 const allowedTypesHint = (collections: CollectionPolicy): string =>
@@ -41,7 +43,7 @@ export const plainData = <T>(subject: string, maps: 'as objects' | 'refused' = '
 export const checkSendable = (value: unknown, subject: string, maxBytes: number | undefined, collections: CollectionPolicy): boolean => {
   const byteBudget = new ByteBudget(maxBytes ?? Number.POSITIVE_INFINITY, subject, collections);
   try {
-    const lost = findLoss(value, byteBudget);
+    const lost = findLoss(value, byteBudget) ?? (byteBudget.binaries && describeSharedBytes(value, byteBudget.binaries));
     if (lost === undefined) return byteBudget.needsTree;
     throw new RefusedError('NOT_PLAIN_DATA', `${subject}${lost}, which cannot be sent. ${allowedTypesHint(collections)}`);
   } catch (cause) {
@@ -56,9 +58,16 @@ export const checkSendable = (value: unknown, subject: string, maxBytes: number 
   }
 };
 
+const describeSharedBytes = (root: unknown, binaries: Iterable<Binary>): string | undefined => {
+  const shared = findSharedBytes(binaries);
+  return shared && locate(root, shared) + SHARED_BYTES_PROBLEM;
+};
+
 /** The byte budget while a value is validated. Each part counts at least one byte, and a string one per character. */
 class ByteBudget {
   needsTree = false;
+  /** The binary data so far, if the encoding preserves shared objects. */
+  binaries: Set<Binary> | undefined;
   #consumed = 0;
   #visited: VisitedSet | undefined;
   /** The sizes of the objects that occur more than once, so that further occurrences take constant time. */
@@ -153,6 +162,7 @@ const findLossInObject = (value: object, byteBudget: ByteBudget): string | undef
   if (isNew && (!isExact || usesLegacyTypes()))
     return ` is a ${type} (only values and durable actors take it, from log format 12 on. Send ${type === 'Float16Array' ? 'a Float32Array' : 'its text'} instead)`;
   byteBudget.consume((value as Partial<ArrayBufferView>).byteLength ?? 1);
+  if (isExact && 'byteLength' in value) (byteBudget.binaries ??= new Set()).add(value as Binary);
   // MessagePack decodes plain bytes as a `Buffer`.
   if (isNew || type === 'Uint8Array' || type === 'ArrayBuffer') byteBudget.needsTree = true;
   return undefined;

@@ -4,7 +4,9 @@ import { CLOCK_GLOBALS, COLLECTION_METHODS, replaceGlobals, restoreGlobals, TEMP
 import { forEachObject, numberObjects } from './container-contents.js';
 import { convertForDeepEqual } from './deep-equal-support.js';
 import { detach, detachResult } from './detach.js';
+import { locate } from './find-path.js';
 import { countContinuations } from './late-work.js';
+import type { LeafView } from './leaf-view.js';
 import type { Recording } from './managed-state.js';
 import { expose, OwnedObject } from './owned-object.js';
 import { SnapshotWriter } from './snapshot.js';
@@ -270,18 +272,22 @@ export class TrackedValue {
     const adopter = new Adopter(policy, false, recorder);
     draft.adoptDrafted((value) => {
       recorder.refusesWrites = true;
-      const copy = adopter.adopt(value);
+      const copy = adopter.adoptPart(value);
       recorder.refusesWrites = false;
       return copy;
     });
+    adopter.checkParts(this.#contains);
   }
+
+  readonly #contains = (leaf: object): boolean => !(OwnedObject.tracker(leaf) as LeafView).isRemoved && locate(this.#root, leaf) !== '';
 
   #adopt(slot: Transaction, policy: AdoptionPolicy): void {
     slot.unguardStored();
     const adopter = new Adopter(policy, slot.slot !== undefined);
-    slot.adoptStored((value, id) => adopter.adopt(value, id));
+    slot.adoptStored((value, id) => adopter.adoptPart(value, id));
     slot.digest = (slot.digest + adopter.digest) | 0;
     slot.order = (Math.imul(slot.order, 31) + adopter.order) | 0;
+    adopter.checkParts(this.#contains);
   }
 
   /** Runs a read in a transaction that always rolls back. `onWrite` is called if it wrote anything, and may throw. */
