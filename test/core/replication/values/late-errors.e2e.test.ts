@@ -15,6 +15,7 @@ const value = testValue(replicated({
   reads: { count: ({ items }) => items.length },
 }));
 await value.add();
+await value.add();
 try {
   await value.addAsync();
 } catch (error) {
@@ -26,7 +27,7 @@ console.log(await value.count());
 Promise.reject(new Error('a bug of the application'));
 `;
 
-test('a write from a callback that outlives its command is logged once, and only other unhandled errors end the process', () => {
+test('a write from a callback that outlives its command is logged once for each place, and only other unhandled errors end the process', () => {
   const { status, stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '--eval', PROGRAM], {
     cwd: import.meta.dirname,
     encoding: 'utf8',
@@ -34,6 +35,7 @@ test('a write from a callback that outlives its command is logged once, and only
   });
   expect({ status, stdout }).toEqual({ status: 1, stdout: 'COMMAND_THREW\n0\n' });
   expect(stderr.match(/changed outside a command|Error: a bug of the application$/gm)).toEqual([
+    'changed outside a command',
     'changed outside a command',
     'Error: a bug of the application',
   ]);
