@@ -26,6 +26,7 @@ describe('a command that writes nothing', () => {
     ['a longer array', [], (value, item) => [...value, item]],
     ['a clone under the same name', cart, (value) => (value = structuredClone(value)) && value.items.pop() && value],
     ['the result of one branch', cart, (value, item) => (item === 'pen' ? value.items.push(item) : { ...value, owner: item })],
+    ['a count in one branch', { count: 0 }, (value, item) => (item === 'pen' ? value.count-- : { ...value, count: value.count + 1 })],
     ['a changed rest', cart, ({ ...next }) => (next.owner = 'bob') && next],
     ['a later date', { due: new Temporal.PlainDate(2027, 3, 1) }, (value) => ({ ...value, due: value.due.add({ days: 1 }) })],
   ])('is refused if it returns the next state as %s', (_, initial, command) => {
@@ -55,19 +56,11 @@ describe('a command that finds nothing to change may return a view of the value'
 
   test.each<Case>([
     [
-      'without a secret',
+      'without a secret, within another object',
       { name: 'lamp', secret: 'a' },
       (value, name) => {
         if (value.name !== name) value.name = name;
-        return { ...value, secret: '***' };
-      },
-    ],
-    [
-      'with a sorted field',
-      { owner: 'ada', items: ['pen', 'lamp'] },
-      ({ items, ...rest }, item) => {
-        if (!items.includes(item)) items.push(item);
-        return { ...rest, items: items.toSorted() };
+        return { view: { ...value, secret: '***' } };
       },
     ],
     [

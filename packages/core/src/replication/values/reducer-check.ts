@@ -3,6 +3,7 @@ import { detach } from './detach.js';
 import { isRecord } from './field-outline.js';
 import { mentions } from './mentions.js';
 import { isObject, OwnedObject, rawOf } from './owned-object.js';
+import { kindOf } from './plain-data.js';
 import { tryEncode } from './reducer-warning.js';
 import { codeOf } from './source-text.js';
 
@@ -10,8 +11,6 @@ import { codeOf } from './source-text.js';
 interface Traits {
   /** It has no write, and calls nothing that could make one. */
   readonly isPure: boolean;
-  /** It changes its first parameter in place, so a call without a write may have found nothing to change. */
-  readonly writesInPlace: boolean;
   /** It visits the keys of a variable one by one, which is no copy. */
   readonly visitsKeys: boolean;
   readonly extendsArray: boolean;
@@ -23,29 +22,6 @@ const HARMLESS_CALL =
   /^(?:Math\..*|if|switch|return|function|\.(?:at|concat|filter|find|includes|map|now|reduce|slice|some|with|to[A-Z].*))$/;
 const NAMED_CALLBACK = /\.(?:filter|find|map|reduce|some)\([\w$.]+[,)]/;
 
-/** Captures a first parameter, or the fields that it destructures. A rest element is a copy, and is left out. */
-const FIRST_PARAMETER = /^\(?\s*(?:([\w$]+)|\{([\w$\s,:]*))/;
-const MEMBER = String.raw`(?:\??\.[\w$]+|\[[^\]]*\])`;
-
-const writesThrough = (name: string, body: string): boolean => {
-  const variable = String.raw`(?<![\w$.])${name.replaceAll('$', '\\$')}(?![\w$])`;
-  // The name may stand for a copy, or for a draft of immer.
-  if (new RegExp(String.raw`${variable}\)?\s*=(?!=)`).test(body)) return false;
-  return [
-    String.raw`${variable}${MEMBER}+\s*(?:[-+*/%&|^?]*=(?![=>])|\+\+|--)`,
-    String.raw`(?:\+\+|--|\bdelete\s+|Object\.assign\()${variable}`,
-    String.raw`${variable}${MEMBER}*\.(?:clear|delete|pop|push|shift|splice|unshift)\(`,
-    // Within an expression, these methods may return a copy, as those of `Temporal` do.
-    String.raw`(?:[;{})]|\belse)\s*${variable}${MEMBER}*\.(?:add|set)\(`,
-  ].some((write) => new RegExp(write).test(body));
-};
-
-const writesToFirstParameter = (code: string): boolean => {
-  const [head = '', name, fields = ''] = FIRST_PARAMETER.exec(code) ?? [];
-  const names = name === undefined ? (fields.match(/[\w$]+(?![\w$:])/g) ?? []) : [name];
-  return names.some((each) => writesThrough(each, code.slice(head.length)));
-};
-
 const traitsByFunction = new WeakMap<object, Traits>();
 
 const traitsOf = (run: object): Traits =>
@@ -55,7 +31,6 @@ const traitsOf = (run: object): Traits =>
     const callsHelper = NAMED_CALLBACK.test(code) || (code.match(CALL) ?? []).some((name) => !HARMLESS_CALL.test(name));
     return {
       isPure: !code.includes('[native code]') && !WRITE.test(code) && !callsHelper,
-      writesInPlace: writesToFirstParameter(code),
       visitsKeys: /Object\.(?:keys|values|entries)\([\w$]+\)| in [\w$]+\)/.test(code),
       extendsArray: /\.\.\.|\.concat\(/.test(code),
     };
@@ -68,19 +43,9 @@ const differs = (one: unknown, other: unknown): boolean => {
   return first !== undefined && second !== undefined && !sameBytes(first, second);
 };
 
-const textsOf = (data: unknown): ReadonlySet<string> => {
-  const texts = new Set<string>();
-  mentions(data, (text) => !texts.add(text));
-  return texts;
-};
-
-/** Returns true if `after` has a part of `command` that `before` lacks. A mere view of the state has none. */
-const gainsArgument = (before: unknown, after: unknown, command: unknown): boolean => {
-  const [stored, given] = [textsOf(before), textsOf(command)];
-  return mentions(after, (text) => given.has(text) && !stored.has(text));
-};
-
-const isCollection = (part: unknown): boolean => isObject(part) && Symbol.iterator in part;
+/** Returns true for a summary of a stored object, such as the length of an array or a date as text. */
+const isReport = (stored: unknown, returned: unknown): boolean =>
+  isObject(stored) && returned !== null && returned !== undefined && kindOf(stored) !== kindOf(Object(returned));
 
 const extendsItems = (items: readonly unknown[], result: readonly unknown[]): boolean =>
   result.length > items.length && [0, result.length - items.length].some((start) => items.every((item, i) => item === result[start + i]));
@@ -92,17 +57,14 @@ const extendsItems = (items: readonly unknown[], result: readonly unknown[]): bo
  */
 export const isNextState = (state: unknown, command: unknown, result: object, run: object, hasListedState: boolean): boolean => {
   if (OwnedObject.has(rawOf(result) as object)) return false;
-  const { isPure, writesInPlace, visitsKeys, extendsArray } = traitsOf(run);
+  const { isPure, visitsKeys, extendsArray } = traitsOf(run);
   if (Array.isArray(state)) return isPure && extendsArray && Array.isArray(result) && extendsItems(state, result);
   const isCopied = hasListedState && !visitsKeys;
   if (!(isPure || isCopied) || !isRecord(state) || !isRecord(result)) return false;
   const keys = Object.keys(result);
-  // A number in place of a collection is a report.
-  if (keys.some((key) => typeof result[key] === 'number' && Object.hasOwn(state, key) && isCollection(state[key]))) return false;
+  if (keys.some((key) => Object.hasOwn(state, key) && isReport(state[key], result[key]))) return false;
   const added = keys.filter((key) => !Object.hasOwn(state, key));
-  const isChanged = (key: string): boolean =>
-    differs(state[key], result[key]) && (!writesInPlace || gainsArgument(state[key], result[key], command));
-  const hasChangedField = (): boolean => keys.some((key) => Object.hasOwn(state, key) && isChanged(key));
+  const hasChangedField = (): boolean => keys.some((key) => Object.hasOwn(state, key) && differs(state[key], result[key]));
   if (!isCopied) return added.length === 0 && hasChangedField() && keys.length === Object.keys(state).length;
   const changedKeys = [...added, ...Object.keys(state).filter((key) => !Object.hasOwn(result, key))];
   // A reducer of a dictionary adds or removes the key that its caller has named.
@@ -111,5 +73,5 @@ export const isNextState = (state: unknown, command: unknown, result: object, ru
 
 export const reducerError = (): TypeError =>
   new TypeError(
-    'it returned the next state and changed nothing, but a result only goes to the caller. Change the value in place, as in value.total += 1 or Object.assign(value, next). If the result is only a preview, make the function a read',
+    'it returned the next state and changed nothing, but a result only goes to the caller. Change the value in place, as in value.total += 1 or Object.assign(value, next). If the result is only a preview, make the function a read. Return an edited copy within another object, as in { view }',
   );
