@@ -1,7 +1,7 @@
 import { colocated, createNode, group, MemoryNetwork, memoryStorage, memoryTransport, quorums, stateMachine } from '@synod/core';
 import { EntryType, emptyEntry } from '@synod/core/consensus';
 import { type Invariant, listWorkload, RecordingMachine, rough, simulate } from '@synod/core/simulation';
-import { type FastQuorums, fastPaxos, type RecoveryRule, recovery } from '@synod/fast-paxos';
+import { CollisionRate, type FastQuorums, fastMode, fastPaxos, type RecoveryRule, recovery } from '@synod/fast-paxos';
 import { fastPaxosCoverage, fastPaxosInvariants } from '@synod/fast-paxos/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { describe, expect, test } from 'vitest';
@@ -33,6 +33,7 @@ test('fast quorums of any two home nodes are refused at startup, with a countere
 describe('in the simulator, a recovery rule', () => {
   const simulateWith = (rule: RecoveryRule) => {
     const settings = { fast: { collisions: 0.9 } };
+    const keptOpen = fastMode((options) => new CollisionRate(options));
     const warnedNodes: string[] = [];
     const warnings: Invariant = {
       name: 'Warnings',
@@ -46,7 +47,7 @@ describe('in the simulator, a recovery rule', () => {
       ...{ seed: 1, duration: 1000, clients: 8, topology, network: rough, workload: listWorkload(), coverage: fastPaxosCoverage },
       group: ({ recorder }) => {
         const list = stateMachine(() => new RecordingMachine(recorder));
-        return group('list', fastPaxos(settings), list, quorums(homeQuorums(HOME)), recovery(rule));
+        return group('list', fastPaxos(settings), list, quorums(homeQuorums(HOME)), recovery(rule), keptOpen);
       },
       storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
       invariants: [warnings, ...fastPaxosInvariants({ topology, settings, quorums: homeQuorums(HOME) })],

@@ -6,7 +6,7 @@ import { coordination } from '@synod/coordination';
 import { decorate, group, multiPaxos, parentContainer, partitioned, register, state, stateMachine } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos } from '@synod/fast-paxos';
+import { CollisionRate, fastMode, fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { Container } from 'inversify';
 
@@ -80,7 +80,7 @@ const onDisk = () => {
 const SMALL_LOG = { snapshot: { slots: 8 }, tail: 2 };
 const PROTOCOLS = {
   multiPaxos: (machine) => [multiPaxos(SMALL_LOG), machine],
-  fastPaxos: (machine) => [fastPaxos({ ...SMALL_LOG, fast: { collisions: 0.25 } }), machine],
+  fastPaxos: (machine) => [fastPaxos(SMALL_LOG), machine, fastMode((options) => new CollisionRate(options))],
   epaxos: (machine) => [epaxos(machine, undefined, { snapshot: 8, confirm: false })],
   speculativePaxos: (machine) => [speculativePaxos(machine, { tail: 2, confirm: false })],
 };

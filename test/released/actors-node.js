@@ -37,13 +37,17 @@ class Account extends DurableActor {
 }
 
 const bank = durableActors({ actors: { Account }, ...(onDisk && { onDisk }) });
-const tickets = replicated({
-  name: 'tickets',
-  protocol: (await load('fast-paxos')).fastPaxos({ fast: { collisions: 0.25 } }),
-  initial: { last: 0 },
-  commands: { draw: (value) => ++value.last },
-  reads: { last: (value) => value.last },
-});
+const { CollisionRate, fastMode, fastPaxos } = await load('fast-paxos');
+const tickets = replicated(
+  {
+    name: 'tickets',
+    protocol: fastPaxos(),
+    initial: { last: 0 },
+    commands: { draw: (value) => ++value.last },
+    reads: { last: (value) => value.last },
+  },
+  fastMode((options) => new CollisionRate(options)),
+);
 const receipts = replicated({
   name: 'receipts',
   initial: { count: 0 },

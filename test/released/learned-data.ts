@@ -6,15 +6,16 @@ const ROUNDS = 47;
 /** With so few bytes between snapshots, acceptors write checkpoints. */
 const LOG = { snapshot: { slots: 25, bytes: 4096 }, tail: 10 };
 
-const listOf = ({ core: { group, state }, 'fast-paxos': { fastPaxos } }: Packages) =>
+const listOf = ({ core: { group, state }, 'fast-paxos': { CollisionRate, fastMode, fastPaxos } }: Packages) =>
   group(
     'list',
-    fastPaxos({ ...LOG, fast: { collisions: 0.25 } }),
+    fastPaxos(LOG),
     state({
       initial: { items: [] as string[] },
       apply: (value, item: string) => value.items.push(item),
       ...legacyReader(state, (value: { readonly items: readonly string[] }, _query: 'items') => value.items.join(' ')),
     }),
+    fastMode((options) => new CollisionRate(options)),
   );
 
 /** A crashed group under Fast Paxos, whose acceptors have checkpoints with learned entries. */

@@ -5,13 +5,12 @@ import { legacyReader } from './legacy-reader.js';
 
 /** Small limits, so that the data contains snapshots and truncated logs. */
 const LOG = { snapshot: { slots: 25 }, tail: 10 };
-/** With `collisions`, the fast path opens even without a gain. */
-const FAST_LOG = { ...LOG, fast: { collisions: 0.25 } };
 
 /** The groups of each node: one for every protocol, and the store with both log protocols. */
 const groupsOf = (packages: Packages) => {
   const { group, multiPaxos, register, state, stateMachine, synod } = packages.core;
-  const { fastPaxos, fastSynod } = packages['fast-paxos'];
+  const { CollisionRate, fastMode, fastPaxos, fastSynod } = packages['fast-paxos'];
+  const openWithoutGain = () => fastMode((options) => new CollisionRate(options));
   const counter = () =>
     state({
       initial: { total: 0 },
@@ -24,9 +23,9 @@ const groupsOf = (packages: Packages) => {
   const store = () => stateMachine(() => new packages['redis-store'].KeyValueMachine());
   return {
     log: group('log', multiPaxos(LOG), counter()),
-    fastLog: group('fast-log', fastPaxos(FAST_LOG), counter()),
+    fastLog: group('fast-log', fastPaxos(LOG), counter(), openWithoutGain()),
     store: group('store', multiPaxos(LOG), store()),
-    fastStore: group('fast-store', fastPaxos(FAST_LOG), store()),
+    fastStore: group('fast-store', fastPaxos(LOG), store(), openWithoutGain()),
     decree: group('decree', synod<string>()),
     fastDecree: group('fast-decree', fastSynod<string>()),
     register: group('register', register<number>()),

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import * as core from '@synod/core';
-import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import * as file from '@synod/storage-file';
 import * as tcp from '@synod/transport-tcp';
 import { expect, onTestFinished, test } from 'vitest';
+import { fastPaxos } from '../simulator/src/fixed-limit-fast-paxos.js';
 import { directory } from '../support/machine.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { freePeers } from '../support/sockets.js';
@@ -41,7 +41,7 @@ test('a group switches its protocol beside a member and a client of the last rel
   const roll = async (ids: string, synod: Synod, protocol?: ReturnType<typeof fastPaxos>): Promise<void> => {
     for (const id of ids) await start(id, synod, protocol).then(expectServed);
   };
-  const switching = fastPaxos({ startedAs: 'multiPaxos', fast: { collisions: 0.25 } });
+  const switching = fastPaxos({ startedAs: 'multiPaxos' });
 
   await Promise.all([...MEMBERS, 'web'].map((id) => start(id, LAST)));
   await expectServed();

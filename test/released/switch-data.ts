@@ -6,8 +6,6 @@ import { legacyReader } from './legacy-reader.js';
 const WRITES_PER_RUN = 17;
 /** Small limits, so that the data contains snapshots and truncated logs. */
 const LOG = { snapshot: { slots: 25 }, tail: 10 };
-/** With `collisions`, the fast path opens even without a gain. */
-const FAST_LOG = { ...LOG, fast: { collisions: 0.25 } };
 
 /** A custom rule, which the log stores as sets of nodes. */
 const homeSite: FastQuorums = (members) => ({
@@ -19,7 +17,8 @@ const homeSite: FastQuorums = (members) => ({
 });
 
 /** Returns three groups, with the programs that they start with, or with those that they switch to. */
-const groupsOf = ({ core, 'fast-paxos': { fastPaxos } }: Packages, isSwitched: boolean) => {
+const groupsOf = ({ core, 'fast-paxos': { CollisionRate, fastMode, fastPaxos } }: Packages, isSwitched: boolean) => {
+  const openWithoutGain = () => fastMode((options) => new CollisionRate(options));
   const { group, majority, multiPaxos, quorums, state } = core;
   const list = () =>
     state({
@@ -31,12 +30,12 @@ const groupsOf = ({ core, 'fast-paxos': { fastPaxos } }: Packages, isSwitched: b
     return [
       group('to-fast', multiPaxos(LOG), list()),
       group('to-custom', multiPaxos(LOG), list()),
-      group('to-classic', fastPaxos(FAST_LOG), list()),
+      group('to-classic', fastPaxos(LOG), list(), openWithoutGain()),
     ];
   return [
-    group('to-fast', fastPaxos({ ...FAST_LOG, startedAs: 'multiPaxos' }), list()),
-    group('to-custom', fastPaxos({ ...FAST_LOG, startedAs: 'multiPaxos' }), list(), quorums(homeSite)),
-    group('to-classic', fastPaxos({ ...FAST_LOG, startedAs: 'fastPaxos' }), list(), quorums(majority)),
+    group('to-fast', fastPaxos({ ...LOG, startedAs: 'multiPaxos' }), list(), openWithoutGain()),
+    group('to-custom', fastPaxos({ ...LOG, startedAs: 'multiPaxos' }), list(), openWithoutGain(), quorums(homeSite)),
+    group('to-classic', fastPaxos({ ...LOG, startedAs: 'fastPaxos' }), list(), openWithoutGain(), quorums(majority)),
   ];
 };
 

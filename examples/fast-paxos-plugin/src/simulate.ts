@@ -1,6 +1,6 @@
 import { colocated, group, stateMachine } from 'synod';
 import { allFaults, exactlyOnce, linearizableList, listWorkload, RecordingMachine, rough, simulate } from 'synod/core/simulation';
-import { fastPaxos } from 'synod/fast-paxos';
+import { CollisionRate, fastMode, fastPaxos } from 'synod/fast-paxos';
 import { fastPaxosCoverage, fastPaxosInvariants } from 'synod/fast-paxos/simulation';
 import { logStorage } from 'synod/storage-file/log';
 import { homeQuorums, homeSite } from './index.ts';
@@ -10,6 +10,7 @@ const topology = colocated(['a', 'b', 'c', 'd', 'e']);
 const home = ['a', 'b', 'c'];
 // Keep the fast path open without a gain, and although commands collide, so that the recovery rule runs often.
 const settings = { fast: { collisions: 0.9 } };
+const keptOpen = fastMode((options) => new CollisionRate(options));
 
 let [fast, recovered] = [0, 0];
 for (let seed = 1; seed <= 5; seed++) {
@@ -20,7 +21,7 @@ for (let seed = 1; seed <= 5; seed++) {
     topology,
     group: ({ recorder }) => {
       const list = stateMachine(() => new RecordingMachine(recorder));
-      return group('list', fastPaxos(settings), list, homeSite(home), lagReports);
+      return group('list', fastPaxos(settings), list, homeSite(home), lagReports, keptOpen);
     },
     storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
     workload: listWorkload(),

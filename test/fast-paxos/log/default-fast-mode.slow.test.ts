@@ -8,6 +8,7 @@ import {
   exactlyOnce,
   linearizableList,
   listWorkload,
+  type NodeParts,
   RecordingMachine,
   simulate,
 } from '@synod/core/simulation';
@@ -31,8 +32,8 @@ const writeAt = (cluster: WideAreaCluster, nodes: readonly string[], durationMs:
   cluster.measure(nodes, { durationMs, pauseMs: 20 });
 const within = (share: number, ms: number) => expect.toSatisfy((found: number) => Math.abs(found - ms) <= share * ms + 1);
 
-// A step of 7 takes each of the six loads in turn.
-test.each(layoutGrid(1, 6).filter((_, i) => i % byTier(7, 1) === 0))(
+// A step of 8 takes each of the seven loads in turn.
+test.each(layoutGrid(1, 6).filter((_, i) => i % byTier(8, 1) === 0))(
   'the mean latency is near that of Multi-Paxos or below: $title',
   async (cell) => {
     const [multi, fast] = await cell.measure();
@@ -82,13 +83,34 @@ describe('the status', () => {
   });
 });
 
-test('concurrent writers close the path once, and a lone writer reopens it', () => {
+test('writers that all start at once never meet an open path', () => {
+  const cluster = new WideAreaCluster(equidistant(5, 200), fastPaxos());
+  const { ballot } = cluster.status;
+  expect(pathOf(cluster)).toBe('too few writes show a gain');
+  writeAt(cluster, [...'abcde'], 4000);
+  expect(cluster.status).toMatchObject({ fast: false, ballot });
+});
+
+test('concurrent writers close the path once, whatever it has gained before, and a lone writer reopens it', () => {
   const cluster = new WideAreaCluster(FIVE, fastPaxos());
+  for (const node of 'cd'.padEnd(70, 'b')) cluster.write(node);
   const before = roundOf(cluster);
+  writeAt(cluster, [...'bcd'], 300);
+  expect(cluster.status.fast).toBe(false);
   writeAt(cluster, [...'bcd'], 8000);
   expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([1, 'collisions would cost more than it saves']);
   writeAt(cluster, [...'bbbb'], 5000);
   expect([roundOf(cluster) - before, pathOf(cluster), writeAt(cluster, ['b'], 500)]).toEqual([1, 'open', within(0.05, 60)]);
+});
+
+test('an explicit limit on collisions keeps the estimate', () => {
+  const cluster = new WideAreaCluster(equidistant(3, 60), fastPaxos({ fast: { collisions: 0.9 } }));
+  writeAt(cluster, ['b'], 500);
+  expect(pathOf(cluster)).toBe(NO_GAIN);
+});
+
+test.each([{}, { startedAs: 'multiPaxos' } as const])('an invalid timeout is reported as an option of fastPaxos: %j', (settings) => {
+  expect(() => fastPaxos({ ...settings, election: { min: 10 } })).toThrow(/^fastPaxos: election.min is 10 ms/);
 });
 
 test('nodes that write in turn without a pause keep the path open', () => {
@@ -175,13 +197,37 @@ describe("a plug-in's policy", () => {
     [3, NO_GAIN],
   ])("adds a reason to the default, from its group and from a service that it shares with its node's role: %i nodes", (nodes, reason) => {
     const maintained = plugin({ name: 'maintenance/1', roles }, policy, service);
-    expect(pathOf(new WideAreaCluster(equidistant(nodes, 60), fastPaxos(), maintained))).toBe(reason);
+    const cluster = new WideAreaCluster(equidistant(nodes, 60), fastPaxos(), maintained);
+    writeAt(cluster, ['b'], 500);
+    expect(pathOf(cluster)).toBe(reason);
   });
 
   test('needs its services on the nodes that may lead, and not on clients', () => {
     const cluster = new VirtualCluster({ parts: [counterGroup(fastPaxos(), 'a', policy)] });
     expect(() => cluster.startAll(['a'])).toThrow(expect.objectContaining({ code: 'MISSING_PART' }));
     expect(cluster.startAll(['client']).running).toEqual(['client']);
+  });
+
+  test('that does not pass its group to the default is refused at startup', () => {
+    const withoutGroup = fastMode((options) => new DefaultFastMode(options, undefined as never));
+    const cluster = new VirtualCluster({ parts: [counterGroup(fastPaxos(), 'a', withoutGroup)] });
+    expect(() => cluster.startAll(['a'])).toThrow(
+      expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringMatching(/its group/) }),
+    );
+  });
+
+  test('that throws stops its node, with its message', () => {
+    const reasonToClose = (): never => {
+      throw new Error('no calendar');
+    };
+    const throwing = fastMode(() => ({ reasonToClose, decided() {}, closed() {} }));
+    const list = ({ recorder }: NodeParts) => stateMachine(() => new RecordingMachine(recorder));
+    const { verdict } = simulate({
+      ...{ seed: 1, topology: colocated([...'abc']), duration: 1000, workload: listWorkload(), invariants: [] },
+      group: (parts) => group('list', fastPaxos(), list(parts), throwing),
+      storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
+    });
+    expect(verdict).toMatchObject({ verdict: 'violated', invariant: 'NoFailure', what: expect.stringContaining('no calendar') });
   });
 
   test('is refused unless it is a function', () => {

@@ -251,7 +251,7 @@ describe('a coordinator', () => {
   });
 
   test('closes its ballot when the collision rate is too high', () => {
-    const t = opened(['A', 'B', 'C'], { collisions: 0.25 });
+    const t = opened(['A', 'B', 'C']);
     for (let i = 0; i < 24 && !happened(t, 'fallBack'); i++) {
       t.submit('B', `x${i}`);
       t.submit('C', `y${i}`);

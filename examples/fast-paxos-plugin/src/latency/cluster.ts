@@ -68,22 +68,18 @@ export class Cluster {
     return this.leader.status().groups.counters ?? {};
   }
 
-  /** Resolves once proposers may send directly to the acceptors; immediately if the protocol has no fast path. */
-  waitForFastPath(): Promise<void> {
-    return this.#until(true);
+  /** Submits commands at `node` until the leader finds a gain, and opens the fast path. Does nothing if the protocol has none. */
+  async openFastPath(node: RunningNode): Promise<void> {
+    while (this.status.fast === false) await this.timeCommand(node);
   }
 
   /** Resolves once the fast path is closed. */
-  waitForClassicPath(): Promise<void> {
-    return this.#until(false);
+  async waitForClassicPath(): Promise<void> {
+    if (this.status.fast !== true) return;
+    await firstValueFrom(this.leader.status$.pipe(filter(({ groups }) => groups.counters?.fast !== true)));
   }
 
   async stop(): Promise<void> {
     await Promise.all([this.leader, ...this.others].map((node) => node.stop()));
-  }
-
-  async #until(fast: boolean): Promise<void> {
-    if (this.status.tolerates === undefined) return;
-    await firstValueFrom(this.leader.status$.pipe(filter(({ groups }) => groups.counters?.fast === fast)));
   }
 }

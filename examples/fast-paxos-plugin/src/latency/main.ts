@@ -25,7 +25,7 @@ const sample = async (command: () => Promise<number>): Promise<Latency> => {
 const measure = async (protocol: ProtocolPart<ReplicatesStateMachine>): Promise<object> => {
   const cluster = await Cluster.start(protocol, ONE_WAY_MS);
   const [one, other, third] = cluster.others;
-  await cluster.waitForFastPath();
+  await cluster.openFastPath(one);
   const alone = await sample(() => cluster.timeCommand(one));
 
   let pair = 0;

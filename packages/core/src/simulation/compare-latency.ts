@@ -1,3 +1,4 @@
+import { shown } from '../consensus/settings-check.js';
 import { ConfigurationError } from '../errors.js';
 import { refuseUnknownOptions } from '../text/typo-detector.js';
 import { LatencyRun } from './latency-run.js';
@@ -41,6 +42,8 @@ const check = <Client>(options: LatencyComparison<Client, string>): void => {
   }
   for (const name of ['warmUpMs', 'jitter', 'syncMs'] as const) checkNumber(name, options[name] ?? 0, 'from 0');
   for (const name of ['durationMs', 'mbitPerSecond'] as const) checkNumber(name, options[name] ?? 1, 'above 0');
+  if (options.seed !== undefined && !(Number.isSafeInteger(options.seed) && options.seed >= 0))
+    refuse(`seed is ${shown(options.seed)}. Pass a whole number from 0`);
   if (options.syncMs !== undefined && options.storage === undefined)
     refuse('syncMs has no effect without a storage. Add storage: ({ disk }) => logStorage({ disk })');
 };

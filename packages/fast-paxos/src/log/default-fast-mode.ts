@@ -1,16 +1,17 @@
+import { ConfigurationError } from '@synod/core';
 import { COLLISIONS_REASON, CollisionRate } from './collision-rate.js';
-import { ContentionDetector } from './contention-detector.js';
 import type { FastModeContext } from './fast-mode-context.js';
 import { GainEstimator } from './gain-estimator.js';
 import { FAST_DEFAULTS, type FastOptions } from './options.js';
 import type { QuorumLatency } from './quorum-timer.js';
-import { SlowQuorumDetector, VOTE_LIMIT_TO_REOPEN } from './slow-quorum-detector.js';
+import { SlowQuorumDetector } from './slow-quorum-detector.js';
 
 /** How long a large batch keeps the fast path closed. */
 const LARGE_BATCH_HOLD_MS = 10_000;
 /** The weight of the latest recovery in `#timeoutShare`. */
 const RECOVERY_WEIGHT = 1 / 4;
-const SLOW_REASON = 'the fast quorum is slow';
+export const LARGE_REASON = 'batches are large';
+export const SLOW_REASON = 'the fast quorum is slow';
 const TIMEOUTS_REASON = 'too many fast rounds time out';
 
 /**
@@ -19,32 +20,32 @@ const TIMEOUTS_REASON = 'too many fast rounds time out';
  */
 export class DefaultFastMode extends CollisionRate {
   readonly #largeBatchBytes: number;
-  /** Undefined if fixed limits replace the estimate, which `#contention` and `#heartbeats` then apply. */
-  readonly #gain: GainEstimator | undefined;
-  readonly #contention: ContentionDetector;
-  /** Heartbeats show a slow link even in an idle group, but only votes wait for a disk. */
-  readonly #heartbeats = new SlowQuorumDetector();
-  readonly #votes = new SlowQuorumDetector(VOTE_LIMIT_TO_REOPEN);
+  readonly #gain: GainEstimator;
+  /** The estimate covers slow links, but only votes wait for a disk. */
+  readonly #votes = new SlowQuorumDetector();
   #expectedQuorumMs = 0;
-  #fastQuorumMs = 0;
   #largeBatchAt = Number.NEGATIVE_INFINITY;
   /** The share of recent recoveries in which no other entry competed for the slot, so that votes were late or missing. */
   #timeoutShare = 0;
   #wasClosedBySlowVotes = false;
 
+  /** Takes the two arguments that `fastMode` passes to its function. Throws `ConfigurationError` (`BAD_OPTION`) without them. */
   constructor(options: FastOptions, group: FastModeContext) {
     super(options);
+    if (typeof options?.holdOff !== 'number' || typeof group?.roundTripMs !== 'function')
+      throw new ConfigurationError(
+        'BAD_OPTION',
+        'DefaultFastMode lacks its options or its group. Pass on both, as in fastMode((options, group) => new DefaultFastMode(options, group))',
+      );
     this.#largeBatchBytes = options.largeBatchBytes ?? FAST_DEFAULTS.largeBatchBytes;
-    this.#gain = options.hasFixedLimits ? undefined : new GainEstimator(group);
-    this.#contention = new ContentionDetector(options);
+    this.#gain = new GainEstimator(group);
   }
 
   override reasonToClose(now: number): string | undefined {
-    const withoutGain = this.#gain?.reasonToClose(now);
-    if (now - this.#largeBatchAt < LARGE_BATCH_HOLD_MS) return 'batches are large';
+    const withoutGain = this.#gain.reasonToClose(now);
+    if (now - this.#largeBatchAt < LARGE_BATCH_HOLD_MS) return LARGE_REASON;
     if (withoutGain !== undefined) return withoutGain;
-    if (this.#heartbeats.isSlow || this.#votes.isSlow) return SLOW_REASON;
-    if (this.#contention.isContended(now)) return COLLISIONS_REASON;
+    if (this.#votes.isSlow) return SLOW_REASON;
     const reason = super.reasonToClose(now);
     // If a proposer's link to an acceptor is slow or cut, classic votes are quick again, and only the backoff keeps the path closed.
     if (reason !== COLLISIONS_REASON && (reason === undefined || !this.#wasClosedBySlowVotes)) return reason;
@@ -59,8 +60,7 @@ export class DefaultFastMode extends CollisionRate {
 
   override decided(how: 'fast' | 'after a collision', losers = 0): void {
     super.decided(how);
-    this.#gain?.recordCollisions(losers + Number(how !== 'fast'));
-    this.#contention.recordLosers(losers);
+    this.#gain.recordCollisions(losers + Number(how !== 'fast'));
     if (how !== 'fast') this.#timeoutShare += RECOVERY_WEIGHT * (Number(losers === 0) - this.#timeoutShare);
   }
 
@@ -69,11 +69,9 @@ export class DefaultFastMode extends CollisionRate {
     this.#wasClosedBySlowVotes = this.#votes.isSlow;
   }
 
-  recordQuorumLatency(now: number, classicMs: number, fastMs: number): void {
+  recordQuorumLatency(_now: number, classicMs: number, fastMs: number): void {
     // The estimate covers the distance of the fast quorum, so its votes are then compared with its own heartbeats.
-    this.#expectedQuorumMs = this.#gain === undefined ? classicMs : Math.max(classicMs, fastMs);
-    this.#fastQuorumMs = fastMs;
-    if (this.#gain === undefined) this.#heartbeats.record(now, classicMs, fastMs);
+    this.#expectedQuorumMs = Math.max(classicMs, fastMs);
   }
 
   /** @internal */
@@ -85,13 +83,11 @@ export class DefaultFastMode extends CollisionRate {
 
   /** @internal */
   get awaitsVotes(): boolean {
-    return this.#votes.isSlow && !this.#heartbeats.isSlow;
+    return this.#votes.isSlow;
   }
 
   recordBatch(now: number, bytes: number, origin: string): void {
     if (bytes >= this.#largeBatchBytes) this.#largeBatchAt = now;
-    if (this.#gain !== undefined) return this.#gain.recordBatch(now, origin);
-    // Only a closed path needs an estimate of the losers. A proposer sees that a slot is taken after about one message delay.
-    this.#contention.recordBatch(now, origin, this.reasonToClose(now) === undefined ? 0 : this.#fastQuorumMs / 2);
+    this.#gain.recordBatch(now, origin);
   }
 }

@@ -7,10 +7,7 @@ export interface FastOptions {
    * intervention.
    */
   readonly timeout: number;
-  /**
-   * Max collision rate over recent slots, above 0 and up to 1. Above this rate, only the coordinator proposes for a while. If it is set
-   * explicitly, the default `FastMode` applies fixed limits instead of its estimate, and so opens the path even without a gain.
-   */
+  /** Max collision rate over recent slots, above 0 and up to 1. Above this rate, only the coordinator proposes for a while. */
   readonly collisions: number;
   /**
    * Time in ms for which the fast path stays disabled after a fallback, so that only the coordinator proposes. Doubles each time that the
@@ -28,12 +25,10 @@ export interface FastOptions {
    * proposers apply it only if it is set explicitly.
    */
   readonly largeBatchBytes?: number;
-  /** @internal True if `collisions` was set explicitly. */
-  readonly hasFixedLimits?: boolean;
 }
 
 /** The Fast Paxos settings as users give them. All have a default. */
-export type FastSettings = Partial<Omit<FastOptions, 'hasFixedLimits'>>;
+export type FastSettings = Partial<FastOptions>;
 
 export const FAST_DEFAULTS: Required<FastSettings> = {
   timeout: 100,
@@ -52,5 +47,5 @@ export const withFastDefaults = (given: FastSettings): Required<FastOptions> => 
   const merged = check.withDefaults(given, FAST_DEFAULTS);
   if (merged.collisions > 1) check.refuse(`collisions is ${merged.collisions}; it must be a fraction above 0 and at most 1`);
   if (merged.steps > MAX_STEPS) check.refuse(`steps is ${merged.steps}; it must be a whole number from 1 to ${MAX_STEPS}`);
-  return { ...merged, hasFixedLimits: given.collisions !== undefined };
+  return merged;
 };

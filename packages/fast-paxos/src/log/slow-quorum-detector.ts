@@ -3,9 +3,8 @@
  * paths break even at a ratio between 1 and about 2, depending on the link that the leader cannot measure. The margin ignores local noise.
  */
 const LIMIT_TO_CLOSE = { ratio: 1.5, marginMs: 5 };
-const LIMIT_TO_REOPEN = { ratio: 1.35, marginMs: 3 };
 /** A lower ratio would keep the path closed after a disk has recovered, if the links alone come close to the limit. */
-export const VOTE_LIMIT_TO_REOPEN = { ...LIMIT_TO_REOPEN, ratio: LIMIT_TO_CLOSE.ratio };
+const LIMIT_TO_REOPEN = { ...LIMIT_TO_CLOSE, marginMs: 3 };
 /** The min length of a window of latency samples. */
 const WINDOW_MS = 2000;
 const WINDOW_SAMPLES = 8;

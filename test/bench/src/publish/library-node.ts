@@ -15,7 +15,7 @@ import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { DurableActor, durableActors } from '../../../../packages/durable-actors/dist/index.js';
 import { epaxos } from '../../../../packages/epaxos/dist/index.js';
-import { fastPaxos } from '../../../../packages/fast-paxos/dist/index.js';
+import { CollisionRate, fastMode, fastPaxos } from '../../../../packages/fast-paxos/dist/index.js';
 import { speculativePaxos } from '../../../../packages/speculative-paxos/dist/index.js';
 import { natsTransport } from '../../../../packages/transport-nats/dist/index.js';
 import { zmqTransport } from '../../../../packages/transport-zmq/dist/index.js';
@@ -42,11 +42,14 @@ const set = (values: Values, [key, value]: Write): void => void values.set(key, 
 
 const get = (values: ReadonlyMap<string, string>, key: string): string | undefined => values.get(key);
 
-export const mapOf = (protocol?: ReturnType<typeof fastPaxos>) =>
-  replicated({ ...(protocol && { protocol }), initial: new Map() as Values, commands: { set }, reads: { get } });
+export const mapOf = (protocol?: ReturnType<typeof fastPaxos>, ...parts: ReturnType<typeof fastMode>[]) =>
+  replicated({ ...(protocol && { protocol }), initial: new Map() as Values, commands: { set }, reads: { get } }, ...parts);
 
-const replicatedMap = (protocol?: ReturnType<typeof fastPaxos>): Application => {
-  const part = mapOf(protocol);
+/** The default policy keeps the fast path closed on three nodes. */
+const openWithoutGain = fastMode((options) => new CollisionRate(options));
+
+const replicatedMap = (protocol?: ReturnType<typeof fastPaxos>, ...parts: ReturnType<typeof fastMode>[]): Application => {
+  const part = mapOf(protocol, ...parts);
   return {
     part,
     writerAt: (node, value) => {
@@ -84,9 +87,8 @@ const cells = (method: 'set' | 'setAsync'): Application => {
 const APPLICATIONS = {
   multiPaxos: () => replicatedMap(),
   confirmedMultiPaxos: () => replicatedMap(multiPaxos({ format: 11 })),
-  // With `collisions`, the fast path is open although it gains nothing on three nodes.
-  fastPaxos: () => replicatedMap(fastPaxos({ fast: { collisions: 0.25 } })),
-  confirmedFastPaxos: () => replicatedMap(fastPaxos({ format: 11, fast: { collisions: 0.25 } })),
+  fastPaxos: () => replicatedMap(fastPaxos(), openWithoutGain),
+  confirmedFastPaxos: () => replicatedMap(fastPaxos({ format: 11 }), openWithoutGain),
   epaxos: () => stateMap('epaxos'),
   speculativePaxos: () => stateMap('speculative'),
   customers: (): Application => ({ part: customers, writerAt: (node) => (key) => node.of(customers).visit(key, LONG_DEADLINE) }),

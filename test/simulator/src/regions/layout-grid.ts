@@ -35,6 +35,7 @@ const loadsOn = (nodes: readonly string[], leader: string, random: SeededRandom)
     [`20 writes a second at ${follower}`]: [{ node: follower, perSecond: 20 }],
     [`busy callers at ${follower} and ${other}`]: [follower, other].map((node) => ({ node, pauseMs: 50 })),
     'a write a second at each node': nodes.map((node) => ({ node, perSecond: 1 })),
+    '4 writes a second at each node': nodes.map((node) => ({ node, perSecond: 4 })),
     'busy callers at each node': nodes.map((node) => ({ node, pauseMs: 100 })),
   };
 };
@@ -44,7 +45,8 @@ export const layoutGrid = (seed: number, randomLayouts: number): readonly GridCe
   const random = new SeededRandom(seed);
   const withEachLeader = (...regions: string[]) => regions.map((leader) => [regions.join(', '), inRegions(...regions), leader] as const);
   const layouts = [
-    ...[3, 5].map((size) => [`${size} equally distant`, equidistant(size, 60), 'a'] as const),
+    ['3 nodes with round trips of 60 ms', equidistant(3, 60), 'a'] as const,
+    ...[60, 120, 200].map((ms) => [`5 nodes with round trips of ${ms} ms`, equidistant(5, ms), 'a'] as const),
     ...withEachLeader('virginia', 'ireland', 'oregon'),
     ...withEachLeader('virginia', 'oregon', 'ireland', 'frankfurt', 'tokyo'),
     ...Array.from({ length: randomLayouts }, (_, i) => {

@@ -1,3 +1,4 @@
+import type { ContainerModule } from 'inversify';
 import { map, type Observable } from 'rxjs';
 import { quorums } from '../../consensus/quorums/quorum-module.js';
 import { type Group, group, type ProtocolPart, type ReplicatesStateMachine, state } from '../../wiring/group.js';
@@ -32,13 +33,14 @@ export const logStage = (
   about: Pick<ProtocolAdapter, 'name' | 'title' | 'place' | 'phrasebook' | 'changesMembers'>,
   protocol: () => ProtocolPart<ReplicatesStateMachine>,
   invariants: ProtocolAdapter['invariants'],
+  parts: readonly ContainerModule[] = [],
 ): ProtocolAdapter => ({
   ...about,
   cell: 'slot',
   cellsIn: slotsIn,
   invariants,
   stage: (rule) => {
-    const log = group('log', protocol(), textLog(), ...(rule === undefined ? [] : [quorums(rule)]));
+    const log = group('log', protocol(), textLog(), ...parts, ...(rule === undefined ? [] : [quorums(rule)]));
     return stagedLog(log);
   },
 });

@@ -1,5 +1,5 @@
-import { SAMPLE_SLOTS } from './collision-rate.js';
-import type { FastOptions } from './options.js';
+import type { FastOptions } from '@synod/fast-paxos';
+import { SAMPLE_SLOTS } from '../../../packages/fast-paxos/dist/log/collision-rate.js';
 
 /** Each loser takes another slot, so rarely do more than half of the slots collide. A `collisions` this high asks for an open path. */
 const MAX_SHARE = 0.5;

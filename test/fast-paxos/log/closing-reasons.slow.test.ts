@@ -1,7 +1,6 @@
-import { multiPaxos, quorums, topology } from '@synod/core';
 import { between } from '@synod/core/internal/simulation';
 import { SeededRandom } from '@synod/core/simulation';
-import { CollisionRate, fastCounts, fastMode, fastSets, twoThirds } from '@synod/fast-paxos';
+import { CollisionRate, fastMode } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 import { copiesOf, equidistant, inRegions } from '../../simulator/src/regions/regional-costs.js';
@@ -9,14 +8,11 @@ import { type Deployment, WideAreaCluster } from '../../simulator/src/regions/wi
 
 const DELAY_MS = 30;
 const EQUAL = equidistant(3, 2 * DELAY_MS);
-const FIVE = equidistant(5, 2 * DELAY_MS);
 const UNEQUAL = inRegions('virginia', 'ohio', 'oregon');
 const LARGE_BYTES = 70_000;
 const SLOW = 'the fast quorum is slow';
 
 const pathOf = ({ status }: WideAreaCluster): unknown => status.fastClosedReason ?? (status.fast === true && 'open');
-
-const roundOf = ({ status }: WideAreaCluster): number => Number.parseInt(String(status.ballot), 10);
 
 const delaysAt = (cluster: WideAreaCluster, node: string, commandBytes = 1): number =>
   Math.round(cluster.measure([node], { durationMs: 300, pauseMs: 20, commandBytes }) / DELAY_MS);
@@ -27,56 +23,7 @@ const withFar = (base: Deployment, far: readonly string[], farMs: () => number):
   roundTripMs: (from, to) => (far.includes(from) || far.includes(to) ? farMs() : base.roundTripMs(from, to)),
 });
 
-describe('sustained contention', () => {
-  test('costs one ballot and at most 1.1 times the latency of Multi-Paxos, and the path reopens afterwards', () => {
-    const [classic, cluster] = [new WideAreaCluster(FIVE, multiPaxos()), new WideAreaCluster(FIVE, fastPaxos())];
-    const before = roundOf(cluster);
-    const load = (target: WideAreaCluster): number => target.measure([...'abcabc'], { durationMs: 8000, pauseMs: 2 });
-    expect(load(cluster) / load(classic)).toBeLessThanOrEqual(1.1);
-    expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([1, 'too many commands collided']);
-    cluster.measure([...'bbbbbb'], { durationMs: 3000, pauseMs: 2 });
-    expect([pathOf(cluster), delaysAt(cluster, 'c')]).toEqual(['open', 2]);
-  });
-
-  // Until the path closes, each loser of a collision must be drafted again. Format 11 has no drafts.
-  test.each([
-    ['virginia', 'oregon', 11, 1.1],
-    ['oregon', 'tokyo', 11, 1.1],
-    ['virginia', 'oregon', 12, 1.15],
-    ['oregon', 'tokyo', 12, 1.15],
-  ])('between only %s and %s of five regions also closes the path once, in format %i', (one, other, format, maxRatio) => {
-    const [callers, settings] = [[one, other], { format, confirm: false }];
-    const regions = inRegions('virginia', 'oregon', 'ireland', 'frankfurt', 'tokyo');
-    const [classic, cluster] = [new WideAreaCluster(regions, multiPaxos(settings)), new WideAreaCluster(regions, fastPaxos(settings))];
-    const before = roundOf(cluster);
-    const load = (target: WideAreaCluster): number => target.measure(callers, { durationMs: 15_000, pauseMs: 2 });
-    expect(load(cluster) / load(classic)).toBeLessThanOrEqual(maxRatio);
-    expect(roundOf(cluster) - before).toBe(1);
-  });
-
-  test('is not assumed of nodes that write in turn without a pause', () => {
-    const cluster = new WideAreaCluster(EQUAL, fastPaxos());
-    const { ballot } = cluster.status;
-    for (const node of 'ab'.repeat(40)) cluster.write(node);
-    expect(cluster.status).toMatchObject({ fast: true, ballot });
-  });
-});
-
 describe('the latency of the fast quorum', () => {
-  test('closes the path, does not change it between the limits, and reopens it', () => {
-    let farMs = 60;
-    const deployment = withFar({ ...EQUAL, clients: ['client'] }, ['c'], () => farMs);
-    const cluster = new WideAreaCluster(deployment, fastPaxos());
-    const pathAt = (ms: number): unknown => {
-      farMs = ms;
-      cluster.world.runFor(5000);
-      return pathOf(cluster);
-    };
-    expect([85, 200, 85].map(pathAt)).toEqual(['open', SLOW, SLOW]);
-    expect([cluster.status.fast, delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual([false, 2, 4]);
-    expect([pathAt(60), delaysAt(cluster, 'b'), delaysAt(cluster, 'client')]).toEqual(['open', 2, 4]);
-  });
-
   test('is measured again after lost heartbeats, and the status names each stage', () => {
     let farMs = 60;
     const deployment = withFar(EQUAL, ['c'], () => farMs);
@@ -106,28 +53,6 @@ describe('the latency of the fast quorum', () => {
     const { ballot } = cluster.status;
     cluster.measure(['b'], { durationMs: 15_000, pauseMs: 500 });
     expect(cluster.status).toMatchObject({ fast: true, ballot });
-  });
-
-  const home = fastSets({ phase1: [[...'abc']], phase2: [[...'abc']], fast: [[...'ab']] });
-  test.each([
-    ['one distant node', 'e', [], 'open'],
-    ['two distant nodes', 'de', [], SLOW],
-    ['two distant nodes, one of which every quorum needs', 'de', [quorums(twoThirds)], 'open'],
-    ['one distant node that the fast quorum needs', 'e', [quorums(fastCounts({ fast: 5 }))], SLOW],
-    ['a fast quorum that is nearer than a classic one', 'cde', [quorums(home)], 'open'],
-  ])('follows the quorums of five nodes with %s', (_, far, parts, expected) => {
-    const deployment = withFar(equidistant(5, 20), [...far], () => 90);
-    expect(pathOf(new WideAreaCluster(deployment, fastPaxos(), ...parts))).toBe(expected);
-  });
-
-  test.each([
-    [72, 'open'],
-    [120, SLOW],
-  ])('counts from the heartbeat at a leader without an acceptor: 60, 60 and %i ms', (farMs, expected) => {
-    const voter = ['proposer', 'acceptor', 'learner'];
-    const placed = { ...EQUAL, topology: topology({ l: ['leader', 'learner'], a: voter, b: voter, c: voter }) };
-    const deployment = withFar(placed, ['c'], () => farMs);
-    expect(pathOf(new WideAreaCluster(deployment, fastPaxos()))).toBe(expected);
   });
 });
 
