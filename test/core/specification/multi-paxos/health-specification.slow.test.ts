@@ -10,6 +10,10 @@ test('replicas agree on a batch whose error may be local, and only wrong states 
   expect(dangers.map(({ what }) => what).sort()).toEqual(['a skip overrules a silent replica', 'both verdicts are requested']);
 });
 
+test('a batch that its own node may answer is not skipped without that node', () => {
+  expectSafe(healthSpecification(THREE, 'a'), healthWorld(THREE), 3236);
+});
+
 test.each(rulesOf(healthSpecification(THREE)))('removing the rule "%s: %s" violates an invariant', (action, rule) => {
-  expectViolation(without(healthSpecification(THREE), action, rule), healthWorld(THREE));
+  expectViolation(without(healthSpecification(THREE, rule.includes('own node') ? 'a' : undefined), action, rule), healthWorld(THREE));
 });

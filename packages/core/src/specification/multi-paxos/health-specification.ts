@@ -60,8 +60,11 @@ export interface Steps {
   readonly outvote: At & { readonly by: readonly string[] };
 }
 
-/** Specification of replica health. Replicas change their state through the `transition` function that nodes run. (`RULES.md` §4.7, §13) */
-export const healthSpecification = (names: readonly string[]): Specification<State, Steps> => {
+/**
+ * Specification of replica health. Replicas change their state through the `transition` function that nodes run. `origin` is the batch's
+ * own node, if it may answer its callers. (`RULES.md` §4.7, §13)
+ */
+export const healthSpecification = (names: readonly string[], origin?: string): Specification<State, Steps> => {
   const of = ({ replicas }: State, at: string): ReplicaState => replicas[at] as ReplicaState;
   const all = ({ replicas }: State): readonly ReplicaState[] => Object.values(replicas);
   const isMajority = ({ length }: readonly unknown[]): boolean => length > names.length / 2;
@@ -106,6 +109,8 @@ export const healthSpecification = (names: readonly string[]): Specification<Sta
       cancel: {
         when: {
           'a majority has thrown': (state, { responded }) => isMajority(responded.filter((at) => of(state, at).hasThrown)),
+          "the batch's own node has thrown, if it may answer": (state, { responded }) =>
+            origin === undefined || (responded.includes(origin) && of(state, origin).hasThrown),
           'no replica that responds has executed the batch': (state, { responded }) => !responded.some((at) => hasExecuted(of(state, at))),
         },
         does: (state, { responded }) => {
@@ -168,6 +173,9 @@ export const healthSpecification = (names: readonly string[]): Specification<Sta
         all(state).every(({ isPast, effect }) => !isPast || effect === state.verdict),
       'a skipped command threw on a majority': (state) =>
         !state.requested.skipped || isMajority(all(state).filter(({ hasThrown }) => hasThrown)),
+      // A node tries the batch again only after a restart, which its callers do not survive, or after a verdict.
+      'a batch that its own node has answered is never skipped': (state) =>
+        origin === undefined || !state.requested.skipped || !hasExecuted(of(state, origin)) || of(state, origin).hasThrown,
       'a skip overrules only a success that its requester could not know': (state) => !state.overrulesKnownSuccess,
       'a replica that is blocked by a throw holds no effect of the batch': (state) =>
         all(state).every(({ cause, effect }) => cause !== 'threw' || effect === 'none'),

@@ -59,7 +59,6 @@ describe('a batch that throws on a majority', () => {
       reason: '',
       where: '',
       size: 3,
-      origin: 'a',
       threw: [{ command: 0, cause: 'overflow' }],
     } as const;
     const poll = new MajorityPoll(healthContext, batch, false);
@@ -105,12 +104,13 @@ test.each([9, 10])('in format %i, a node that is down delays only the first batc
   }
 });
 
-test('a batch that throws is skipped although its own node is down', () => {
+test('a batch that throws is skipped only once its own node is back, and throws too', () => {
   const t = throwingOn(...ALL).mute('C→A,B', 'synod:throwReport');
   t.submit('C', 'bad');
   expect(healthOf(t.runFor(100).crash('C'), 'A')).toMatchObject({ state: 'checking', cause: 'threw' });
   t.submit('A', 'y');
-  expect(listed(t.runFor(3000, 'A', 'B'), 'A', 'B')).toEqual(['y', 'y']);
+  expect(listed(t.runFor(3000, 'A', 'B'), 'A', 'B')).toEqual(['', '']);
+  expect(listed(t.heal().start('C').runFor(1500), ...ALL)).toEqual(['y', 'y', 'y']);
 });
 
 describe('a batch that one replica has executed', () => {
@@ -130,7 +130,7 @@ describe('a batch that one replica has executed', () => {
   });
 
   test.each([
-    ['is slow to report that', false],
+    ['then stays silent', false],
     ['has missed an earlier poll', true],
   ])('stands if that replica has answered its own caller, and %s', (_, hasMissedPoll) => {
     const t = throwingOn('A', 'B').mute('C→A,B', 'synod:peerExecutedBatch', 'synod:throwReport');
@@ -140,7 +140,7 @@ describe('a batch that one replica has executed', () => {
       t.runFor(1000);
     }
     const bad = t.submit('C', 'bad');
-    expect(t.runFor(hasMissedPoll ? 100 : 1000).outcome(bad)).toBe(2);
+    expect(t.runFor(hasMissedPoll ? 100 : 20_000).outcome(bad)).toBe(2);
     expect(listed(t.heal().runFor(5000), ...ALL)).toEqual(['bad', 'bad', 'bad']);
   });
 

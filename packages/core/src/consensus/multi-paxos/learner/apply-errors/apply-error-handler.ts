@@ -110,13 +110,20 @@ export class ApplyErrorHandler {
     const where = describeCommandPosition(slot, threw[0].command, threw[0].what);
     const reason = `the state machine threw at ${where}: ${nameOfThrown(threw[0].cause)}`;
     const size = this.#replica.countCommands(entry.payload);
-    const batch: ThrowingBatch = { cause: 'threw', slot, reason, threw, where, size, origin: entry.origin };
+    const batch: ThrowingBatch = { cause: 'threw', slot, reason, threw, where, size, answeringNode: this.#answeringNodeOf(entry) };
     const hasDigest = this.guard.replay.at(slot) !== undefined;
     const poll = this.rules?.pollOn(this.healthContext, batch, this.guard) ?? new MajorityPoll(this.healthContext, batch, hasDigest);
     if (skipped !== undefined || this.#verdict?.slot === slot) return this.#repair(poll);
     this.#pause(Number.POSITIVE_INFINITY, poll);
     health.report({ kind: 'suspected', ...batch });
     poll.send();
+  }
+
+  /** Returns the batch's own node if the entry names it as the one that replies, or if it can be a leader's partner. */
+  #answeringNodeOf({ origin, learner }: Entry): string | undefined {
+    const { acceptors, quorum } = this.healthContext.membershipView;
+    const mayBePartner = acceptors.includes(origin) && acceptors.some((leader) => quorum.isPhase2(new Set([leader, origin])));
+    return learner === origin || mayBePartner ? origin : undefined;
   }
 
   /** Reports that this replica cannot execute the next batch as the log has decided, so that it needs the state of one that can. */

@@ -9,8 +9,6 @@ import { Poll } from '../health/poll.js';
 
 /** Time in ms for which a learner that did not answer one poll is not waited for in the next ones, unless it is down for longer. */
 const ABSENT_FOR_MS = 5000;
-/** Time in ms for which a poll waits for the batch's own node, which may have answered its callers. (`RULES.md` §4.15) */
-const ORIGIN_TIMEOUT_MS = 2000;
 /** Time in ms for which a replica that throws despite a verdict waits for a snapshot, before it asks whether all others throw too. */
 const DONOR_TIMEOUT_MS = 10_000;
 
@@ -20,8 +18,8 @@ export interface ThrowingBatch extends Finding {
   /** Describes the first command that threw, and its position. */
   readonly where: string;
   readonly size: number;
-  /** The node whose proposer sent the batch. */
-  readonly origin: string;
+  /** The batch's own node, if it may answer its callers without waiting for another replica. (`RULES.md` §4.15) */
+  readonly answeringNode?: string | undefined;
 }
 
 /**
@@ -106,6 +104,8 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
     // Callers may have the results of a batch that a replica has executed at any time.
     // Spec rule "cancel: no replica that responds has executed the batch"
     if (absent === undefined || [...this.values()].some(({ found }) => found)) return undefined;
+    // Spec rule "cancel: the batch's own node has thrown, if it may answer"
+    if (absent.some((node) => node === this.batch.answeringNode)) return undefined;
     const quorum = Math.max(1, availableMajority(this.healthContext.membershipView, absent));
     // Spec rule "cancel: a majority has thrown"
     if (voters.length < quorum) return undefined;
@@ -126,13 +126,10 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
     const { context, retryMs, timedOutAt } = this.healthContext;
     const silent = this.peersWith(undefined);
     const now = context.now();
-    const { origin } = this.batch;
-    const hasTimedOut = (node: string): boolean => this.ageMs >= Math.max(retryMs, node === origin ? ORIGIN_TIMEOUT_MS : 0);
-    for (const node of silent.filter(hasTimedOut)) timedOutAt.set(node, now);
+    if (this.ageMs >= retryMs) for (const node of silent) timedOutAt.set(node, now);
     const isAbsent = (node: string): boolean => {
       const at = timedOutAt.get(node);
-      if (at === undefined) return false;
-      return (node === origin ? hasTimedOut(node) : now - at < ABSENT_FOR_MS) || (lastHeartbeatOf(context, node)?.at ?? now) < at;
+      return at !== undefined && (now - at < ABSENT_FOR_MS || (lastHeartbeatOf(context, node)?.at ?? now) < at);
     };
     return silent.every(isAbsent) ? silent : undefined;
   }
