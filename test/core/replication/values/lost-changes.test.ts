@@ -27,6 +27,8 @@ describe('a command that writes nothing', () => {
     ['a clone under the same name', cart, (value) => (value = structuredClone(value)) && value.items.pop() && value],
     ['the result of one branch', cart, (value, item) => (item === 'pen' ? value.items.push(item) : { ...value, owner: item })],
     ['a count in one branch', { count: 0 }, (value, item) => (item === 'pen' ? value.count-- : { ...value, count: value.count + 1 })],
+    ['a count beside a field of another type', { count: 0, at: new Date(0) }, (value) => ({ ...value, count: 1, at: Number('1') })],
+    ['an array in place of a Set', { tags: new Set() }, (value, item) => ({ ...value, tags: [...value.tags, item] })],
     ['a changed rest', cart, ({ ...next }) => (next.owner = 'bob') && next],
     ['a later date', { due: new Temporal.PlainDate(2027, 3, 1) }, (value) => ({ ...value, due: value.due.add({ days: 1 }) })],
   ])('is refused if it returns the next state as %s', (_, initial, command) => {

@@ -43,8 +43,10 @@ const differs = (one: unknown, other: unknown): boolean => {
   return first !== undefined && second !== undefined && !sameBytes(first, second);
 };
 
-/** Returns true for a summary of a stored object, such as the length of an array or a date as text. */
-const isReport = (stored: unknown, returned: unknown): boolean =>
+const isCollection = (part: unknown): boolean => isObject(part) && Symbol.iterator in part;
+
+/** Returns true for another form of a stored object, such as a date as text. */
+const isConverted = (stored: unknown, returned: unknown): boolean =>
   isObject(stored) && returned !== null && returned !== undefined && kindOf(stored) !== kindOf(Object(returned));
 
 const extendsItems = (items: readonly unknown[], result: readonly unknown[]): boolean =>
@@ -62,9 +64,11 @@ export const isNextState = (state: unknown, command: unknown, result: object, ru
   const isCopied = hasListedState && !visitsKeys;
   if (!(isPure || isCopied) || !isRecord(state) || !isRecord(result)) return false;
   const keys = Object.keys(result);
-  if (keys.some((key) => Object.hasOwn(state, key) && isReport(state[key], result[key]))) return false;
+  // A number in place of a collection is a report.
+  if (keys.some((key) => typeof result[key] === 'number' && Object.hasOwn(state, key) && isCollection(state[key]))) return false;
   const added = keys.filter((key) => !Object.hasOwn(state, key));
-  const hasChangedField = (): boolean => keys.some((key) => Object.hasOwn(state, key) && differs(state[key], result[key]));
+  const isChanged = (key: string): boolean => (isPure || !isConverted(state[key], result[key])) && differs(state[key], result[key]);
+  const hasChangedField = (): boolean => keys.some((key) => Object.hasOwn(state, key) && isChanged(key));
   if (!isCopied) return added.length === 0 && hasChangedField() && keys.length === Object.keys(state).length;
   const changedKeys = [...added, ...Object.keys(state).filter((key) => !Object.hasOwn(result, key))];
   // A reducer of a dictionary adds or removes the key that its caller has named.
