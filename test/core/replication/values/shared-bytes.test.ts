@@ -22,6 +22,7 @@ const ALIASES: Case[] = [
   ['a part of it', (value) => (value.other = value.bytes.subarray(1))],
   ['its buffer', (value) => (value.other = value.bytes.buffer)],
   ['a DataView of an entry', (value) => (value.other = new DataView(value.map.get('a')!.buffer))],
+  ['a part of a field whose object is replaced', (value) => Object.assign(value, { other: value.box.bytes.subarray(1), box: null })],
   ['a part of an item that has moved', (value) => [(value.other = value.list[1]!.subarray(1)), value.list.shift()]],
   [
     'a part of a field that has moved',
@@ -33,7 +34,6 @@ const REPLACEMENTS: Case[] = [
   ['a field', (value) => (value.bytes = value.bytes.subarray(1))],
   ['an entry', ({ map }) => map.set('a', map.get('a')!.subarray(1))],
   ['an item', ({ list }) => list.push(list.pop()!.subarray(1))],
-  ['a field of a replaced object', (value) => (value.box = { bytes: value.box.bytes.subarray(1) })],
   ['a field, split in two', (value) => Object.assign(value, { other: value.bytes.subarray(0, 1), bytes: value.bytes.subarray(1) })],
 ];
 

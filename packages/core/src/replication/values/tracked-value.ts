@@ -276,10 +276,14 @@ export class TrackedValue {
       recorder.refusesWrites = false;
       return copy;
     });
-    adopter.checkParts(this.#contains);
+    adopter.checkParts(this.#isHeld);
   }
 
-  readonly #contains = (leaf: object): boolean => !(OwnedObject.tracker(leaf) as LeafView).isRemoved && locate(this.#root, leaf) !== '';
+  /** A leaf counts while its parent holds it, because only a scan of the whole value could show that the parent has been removed. */
+  readonly #isHeld = (leaf: object): boolean => {
+    const { isInPlace } = OwnedObject.tracker(leaf) as LeafView;
+    return isInPlace || ((isInPlace === undefined || OwnedObject.mayBeShared(leaf)) && locate(this.#root, leaf) !== '');
+  };
 
   #adopt(slot: Transaction, policy: AdoptionPolicy): void {
     slot.unguardStored();
@@ -287,7 +291,7 @@ export class TrackedValue {
     slot.adoptStored((value, id) => adopter.adoptPart(value, id));
     slot.digest = (slot.digest + adopter.digest) | 0;
     slot.order = (Math.imul(slot.order, 31) + adopter.order) | 0;
-    adopter.checkParts(this.#contains);
+    adopter.checkParts(this.#isHeld);
   }
 
   /** Runs a read in a transaction that always rolls back. `onWrite` is called if it wrote anything, and may throw. */
