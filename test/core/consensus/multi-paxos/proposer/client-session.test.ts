@@ -274,3 +274,11 @@ test('replies to later batches do not postpone the resend of a lost one', () => 
       .reply(n + 1, 'executed');
   expect(t.clear().runUntil(1350).receiversOf('request')).toEqual(['leader@a']);
 });
+
+test('a batch that is always outdated is resent at once only 15 times, and then by the timer', () => {
+  const t = ProposerBench.open().submit(command(1)).clear();
+  for (let i = 0; i < 100; i++) t.reply(2, 'outdated');
+  expect(t.batches()).toEqual(new Array(15).fill([1]));
+  expect(t.runUntil(t.now + 2000).batches()).toContainEqual([1]);
+  expect(t.reply(2, 'executed').outcomes()).toEqual(['1: done']);
+});
