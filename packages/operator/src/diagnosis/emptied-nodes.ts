@@ -1,5 +1,5 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
-import { type ClusterView, type GroupView, isBlocked, type NodeView } from '../view/cluster-view.js';
+import { type ClusterView, type GroupView, hasMember, isBlocked, type NodeView } from '../view/cluster-view.js';
 
 const hasClusterId = ({ status }: NodeView): boolean => status?.identity !== undefined;
 
@@ -12,7 +12,7 @@ export const hasGroupData = ({ lostData, formed, admitted, chosen = 0 }: Partial
  * These refuse their frames, so the empty ones never learn that they have lost data.
  */
 const votersWithoutId = (group: GroupView, nodes: readonly NodeView[]): readonly string[] => {
-  const voters = nodes.filter(({ name }) => group.members.includes(name) && group.reports.get(name)?.roles.includes('acceptor'));
+  const voters = nodes.filter(({ name }) => hasMember(group, name) && group.reports.get(name)?.roles.includes('acceptor'));
   const empty = voters.filter((node) => !hasClusterId(node) && group.reports.get(node.name)?.formed === false);
   const hasSurvivor = voters.some((node) => hasClusterId(node) && hasGroupData(group.reports.get(node.name)));
   return isBlocked(group) && hasSurvivor && 2 * empty.length >= voters.length ? empty.map(({ name }) => name) : [];

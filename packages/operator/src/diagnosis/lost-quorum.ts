@@ -1,5 +1,7 @@
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import type { ObstacleDiagnosis } from '@synod/core/text';
 import { type ClusterView, type GroupView, isBlocked } from '../view/cluster-view.js';
+import { hasGroupData } from './emptied-nodes.js';
 
 /** The reason why a group has no quorum, as one node reports it: a message and a machine-readable code. */
 export interface LostQuorum {
@@ -7,15 +9,22 @@ export interface LostQuorum {
   readonly code: ObstacleDiagnosis['code'];
 }
 
+/** Ranks a node's reason for a missing quorum. The lowest is the most informative. */
+const rankOf = (report: ClosedGroupStatus): number => {
+  const code = report.obstacleDiagnosis?.code;
+  if (code === 'VOTERS_LOST_DATA') return 0;
+  // A node without data assumes that the cluster is new, which may be wrong.
+  if (code === 'AWAITING_BOOTSTRAP') return 3;
+  if (report.obstacle !== undefined) return 1;
+  // A witness knows only that no leader responds. Its data, if it has any, shows that the cluster is not new.
+  return hasGroupData(report) ? 2 : 4;
+};
+
 /** Returns the most informative of the nodes' reasons why a group has no quorum, or undefined if it has one. */
 export const lostQuorumOf = (group: GroupView): LostQuorum | undefined => {
   if (!isBlocked(group)) return undefined;
-  const reasons = [...group.reports.values()].flatMap(({ verdict: { cause, reason: text = '' }, obstacleDiagnosis }) =>
-    cause === 'NO_QUORUM' ? [{ text, code: obstacleDiagnosis?.code ?? 'UNAVAILABLE' }] : [],
-  );
-  // A node without data assumes that the cluster is new and reports `AWAITING_BOOTSTRAP`, which may be wrong. So prefer any other node's
-  // explanation of why the group has no leader.
-  return reasons.find(({ code }) => code === 'VOTERS_LOST_DATA') ?? reasons.find(({ code }) => code !== 'AWAITING_BOOTSTRAP') ?? reasons[0];
+  const [best] = [...group.reports.values()].filter(({ verdict }) => verdict.cause === 'NO_QUORUM').sort((a, b) => rankOf(a) - rankOf(b));
+  return best && { text: best.verdict.reason ?? '', code: best.obstacleDiagnosis?.code ?? 'UNAVAILABLE' };
 };
 
 /** Returns the nodes that the group's `election` part lists, if it has no leader only because they are all down. */

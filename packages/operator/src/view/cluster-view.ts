@@ -178,7 +178,10 @@ const noCandidateReason = (members: readonly string[], statuses: readonly Closed
 };
 
 const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): GroupView => {
-  const [newest] = statuses.flatMap(({ groups }) => groups[name] ?? []).sort((a, b) => (b.membersVersion ?? 0) - (a.membersVersion ?? 0));
+  // A witness reports no members.
+  const [newest] = statuses
+    .flatMap(({ groups }) => (groups[name]?.members === undefined ? [] : groups[name]))
+    .sort((a, b) => (b.membersVersion ?? 0) - (a.membersVersion ?? 0));
   const members = newest?.members ?? [];
   const verdictOf = (report: ClosedGroupStatus, state: ClosedOperatorStatus['state']): Verdict => {
     const verdict = reportedVerdict(report, state);
