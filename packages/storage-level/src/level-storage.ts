@@ -13,7 +13,7 @@ import {
   wait,
   withCloseTimeout,
 } from '@synod/storage-file/internal';
-import { asyncScheduler, firstValueFrom, lastValueFrom, type ObservableInput } from 'rxjs';
+import { asyncScheduler, firstValueFrom, lastValueFrom } from 'rxjs';
 import { AckWatermark, progressOf, runSteps } from './ack-watermark.js';
 import { corruptLogError, toStorageError } from './errors.js';
 import { identify, upgrade } from './identity.js';
@@ -38,6 +38,7 @@ import { databaseIn } from './load-leveldb.js';
 import { isUnusedDirectory, LockedDirectory } from './locked-directory.js';
 import { type LevelStorageOptions, withDefaults } from './options.js';
 import { OriginalLogs } from './original-logs.js';
+import { QuotaProbe } from './quota-probe.js';
 import { RangeCompactor, slicesOf } from './range-compactor.js';
 import { type RecoveredState, recover } from './recovery.js';
 
@@ -72,6 +73,7 @@ export class LevelStorage implements Storage {
   #directory: LockedDirectory | undefined;
   #ackWatermark: AckWatermark | undefined;
   #diskSpaceBudget: DiskSpaceBudget | undefined;
+  #quotaProbe: QuotaProbe | undefined;
   #state: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
   readonly #compaction = new RangeCompactor(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
   #unsynced: UnsyncedRecords | undefined;
@@ -152,8 +154,13 @@ export class LevelStorage implements Storage {
   }
 
   /** @internal */
-  [HAS_ROOM](bytes: number): ObservableInput<boolean> {
-    return this.#diskSpaceBudget?.hasRoomFor(bytes) ?? [true];
+  [HAS_ROOM](bytes: number): Promise<boolean> {
+    return this.#run(async () => {
+      const budget = this.#diskSpaceBudget;
+      if (budget === undefined) throw notOpenError();
+      this.#quotaProbe ??= new QuotaProbe(this.#options.directory, budget.reserve / 2, () => this.#lifecycle.check());
+      return (await lastValueFrom(budget.hasRoomFor(bytes))) && this.#quotaProbe.reserve(bytes);
+    });
   }
 
   stateBytes(): number {

@@ -17,6 +17,6 @@ export {
 export { Lifecycle } from '../log/lifecycle.js';
 export { Manifest, type ManifestLocation } from '../log/manifest.js';
 export { type Steps, sequence, wait } from '../log/observable-coroutines.js';
-export { hasTooManyFiles } from '../log/resource-errors.js';
+export { hasTooManyFiles, isDiskFull } from '../log/resource-errors.js';
 export { UnsyncedRecords } from '../log/unsynced-records.js';
 export { refusePermissionModel } from '../refuse-permission-model.js';
