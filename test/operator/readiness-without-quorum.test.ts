@@ -36,3 +36,22 @@ test('a witness does not take a member that has lost its data for evidence of a 
   cluster.start('a');
   expect(reasonAfter(10_000)).toBeUndefined();
 });
+
+test.each([[['acceptor']], [['acceptor', 'learner']], [['learner']]])(
+  'an initial node with the roles %j follows the members that have replaced the others',
+  (roles) => {
+    const cluster = new VirtualCluster({ topology: topology({ a: ['*'], b: ['*'], w: roles }), parts: [counters] }).startAll();
+    for (const [added, removed] of ['ca', 'db'] as readonly string[]) {
+      cluster.start(added!, { join: ['w'] });
+      cluster.outcome(cluster.node(removed!).members.change$({ add: [added!], force: true }, { deadline: 60_000 }));
+      cluster.outcome(cluster.node(added!).members.change$({ remove: [removed!], force: true }, { deadline: 60_000 }));
+      cluster.crash(removed!);
+    }
+    const reasonAfter = (ms: number) => whyNotReady(cluster.run(ms).node('w').status());
+    expect(reasonAfter(40_000)).toBeUndefined();
+    const members = cluster.node('w').members.list();
+    expect(members.map(({ node }) => node).sort()).toEqual(['c', 'd', 'w']);
+    cluster.crash('c', 'd');
+    expect(reasonAfter(6000)).toContain('the nodes that may lead (c, d) do not respond');
+  },
+);

@@ -984,3 +984,13 @@ test('two of four replicas are no majority, although only one other was compared
   expect(advice).toMatch(/"synod backup a.backup --at \S+:\d+".*do not empty any directory/);
   expect(advice).not.toContain('members replace');
 });
+
+test.each(['abc', 'bca'])("a witness hides neither a group's members nor the replicas' reason for an outage (order %s)", (order) => {
+  const blocked = (noQuorum: string) => nodeVerdict({ state: 'running', noQuorum, watchesQuorum: true, hasReplica: false });
+  const obstacle = 'no node leads';
+  const ofWitness = { roles: ['acceptor'], formed: true, verdict: blocked('no leader with a quorum is known') };
+  const ofReplica = { roles: ['acceptor', 'leader'], members: NODES, membersVersion: 0, obstacle, verdict: blocked(obstacle) };
+  const view = viewOf([...order].map((node) => answer(node, { groups: { counters: node === 'a' ? ofWitness : ofReplica } })));
+  expect(view.groups[0]?.members).toEqual(NODES);
+  expect(findingsOf(view)[0]?.text).toContain('No node leads');
+});

@@ -68,6 +68,15 @@ export class GroupMemberIndex {
 
 const neededBy = (membership: Membership): readonly string[] => activeMembersOf(membership).map(({ node }) => node);
 
+/**
+ * Returns the members of a group, or of the log that it follows, if they have changed. A node without the role `proposer`, such as a witness,
+ * has no other source for them.
+ */
+export const changedMembersOf = (group: string, changed: readonly GroupMembers[]): readonly string[] | undefined => {
+  const found = changed.find((each) => each.group === group || each.membership.newest.followers?.includes(group));
+  return found && [...new Set(neededBy(found.membership))];
+};
+
 /** Returns the cluster's members, given its founders and the groups whose membership has changed. */
 export const membersOf = (founders: readonly string[], changed: readonly GroupMembers[]): readonly string[] =>
   changed.length === 0 ? founders : [...new Set(changed.flatMap(({ membership }) => neededBy(membership)))];

@@ -13,6 +13,7 @@ import { planGroupStart } from '../../cluster/catalog/group-start.js';
 import { FIXED_PROTOCOL } from '../../cluster/catalog/membership-change-planner.js';
 import { fromPlainChanges, namedIn, toPlainChanges } from '../../cluster/catalog/serializable-changes.js';
 import { StrandedGroupMonitor } from '../../cluster/catalog/stranded-group-monitor.js';
+import { changedMembersOf } from '../../cluster/directory/group-member-index.js';
 import { pendingStartOf } from '../../cluster/directory/started-groups.js';
 import type { Catalog, CatalogEntry, SerializedMemberChanges, StrandedGroups } from '../../cluster/messages/catalog.js';
 import type { DirectoryView } from '../../cluster/messages/directory.js';
@@ -97,7 +98,7 @@ export class MembersAdmin implements Members {
     const members = new Map<string, Set<string>>();
     for (const { group, protocol, topology: first } of this.groups) {
       const newest = changed.find((each) => each.group === group.name)?.membership.newest.members;
-      for (const node of groups[group.name]?.members ?? first.nodes) {
+      for (const node of groups[group.name]?.members ?? changedMembersOf(group.name, changed) ?? first.nodes) {
         if (this.strandedGroups.get(group.name)?.removed.includes(node)) continue;
         const initialRoles = topology.nodes.includes(node) ? topology.roles(node) : [ALL_ROLES];
         const assignedRoles = newest?.find((member) => member.node === node)?.roles ?? initialRoles;

@@ -1,3 +1,4 @@
+import { changedMembersOf } from '../../cluster/directory/group-member-index.js';
 import { frameSizeText } from '../../cluster/peers/frame-size-mismatch.js';
 import type { NodeInternalGauges, StatusGauges } from '../../status/built-in-gauges.js';
 import type { ClosedGroupStatus, ProtocolStatus } from '../../status/closed-status.js';
@@ -85,7 +86,9 @@ export interface PolledStatus extends BriefStatus {
 export const briefStatusOf = (resolved: ResolvedGroup, inputs: GroupStatusInputs, gauges = gaugesOf(resolved, inputs)): PolledStatus => {
   const { group, protocol } = resolved;
   const { identity, traffic } = inputs;
-  const reported: BriefStatus = protocol.brief?.(gauges) ?? protocol.status(gauges);
+  const ofRoles: BriefStatus = protocol.brief?.(gauges) ?? protocol.status(gauges);
+  const members = ofRoles.members ?? changedMembersOf(group.name, inputs.peers.directory?.groups ?? []);
+  const reported = members === ofRoles.members ? ofRoles : { ...ofRoles, members };
   const stall = stallIn(gauges);
   const stranded = inputs.stranded?.get(group.name);
   const refusal = isMemberOrJoining(identity) ? traffic.refusalOrHandshakeFailure : traffic.refusal;
@@ -114,7 +117,8 @@ export const briefStatusOf = (resolved: ResolvedGroup, inputs: GroupStatusInputs
     ...(stall !== undefined && ({ obstacleDiagnosis: { code: 'THREAD_BLOCKED' } } satisfies ProtocolStatus)),
   };
   const isUnmonitored = reliesOnPeers(resolved, brief, inputs) && hasRole(resolved, identity.self, 'leader', inputs);
-  return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs), isUnmonitored };
+  // The metrics report members only together with their version, which the roles supply.
+  return { ...brief, members: ofRoles.members, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs), isUnmonitored };
 };
 
 export const gaugesOf = (
