@@ -994,3 +994,18 @@ test.each(['abc', 'bca'])("a witness hides neither a group's members nor the rep
   expect(view.groups[0]?.members).toEqual(NODES);
   expect(findingsOf(view)[0]?.text).toContain('No node leads');
 });
+
+test.each([
+  ['connected', 'RETURN_DATA'],
+  ['disconnected', undefined],
+] as const)('for a stalled replica that is %s to the only voter with its entries, the step is %s', (connection, step) => {
+  const verdict = nodeVerdict({ state: 'running', watchesQuorum: false, hasReplica: true, stalledAt: 1 });
+  const replica = { roles: ['proposer', 'learner'], members: NODES, chosen: 7, applied: 1, catchingUp: 'it must execute 6 slots', verdict };
+  const voter = (truncatedBelow: number) => ({ roles: ['acceptor', 'leader'], leader: 'b', chosen: 7, admitted: true, truncatedBelow });
+  const findings = foundIn(
+    answer('a', { groups: { counters: replica }, peers: { b: 'connected', c: connection } }),
+    answer('b', { groups: { counters: voter(5) } }),
+    answer('c', { groups: { counters: voter(0) } }),
+  );
+  expect(findings.filter(({ code }) => code === 'REPLICA_STALLED').map((finding) => finding.step)).toEqual([step]);
+});

@@ -265,22 +265,27 @@ const unhealthyReplicas =
       return findingOf(reason === undefined ? outage : { ...outage, reason: `${outage.reason}: ${reason}` }, advice);
     });
 
-/** Returns true if the responding voters have all truncated entries that every responding replica lacks. */
-const lacksState = ({ reports, members }: GroupView): boolean => {
+/**
+ * Returns true if no responding voter supplies the entries that every responding replica lacks. A voter that has kept them may be unable to,
+ * because after a restart it may not know which of its votes were chosen. So one truncated log suffices, unless the network is at fault.
+ */
+const lacksState = ({ reports, members }: GroupView, { nodes }: ClusterView): boolean => {
   const ofMembers = members.flatMap((node) => reports.get(node) ?? []);
   const logStarts = ofMembers.flatMap(({ admitted, truncatedBelow }) =>
     admitted && typeof truncatedBelow === 'number' ? truncatedBelow : [],
   );
-  return logStarts.length > 0 && ofMembers.every(({ applied }) => applied === undefined || applied < Math.min(...logStarts));
+  const areConnected = nodes.every(({ name, missedBy }) => !reports.has(name) || missedBy.length === 0);
+  const logStart = areConnected ? Math.max(...logStarts) : Math.min(...logStarts);
+  return logStarts.length > 0 && ofMembers.every(({ applied }) => applied === undefined || applied < logStart);
 };
 
-const stalledReplicas: Explainer = (outages) =>
+const stalledReplicas: Explainer = (outages, view) =>
   outages.flatMap((outage): readonly Finding[] => {
     const { isTotal, nodes, groups } = outage;
     const areBehind = nodes.every((node) => isOnlyBehind(groups[0]?.reports.get(node) ?? { roles: [] }));
     // The `laggingNodes` check reports a node that catches up while others serve.
     if (areBehind && !isTotal) return [];
-    if (!areBehind || !groups.some(lacksState))
+    if (!areBehind || !groups.some((group) => lacksState(group, view)))
       return [findingOf(outage, 'Check the log of that node for what it waits for, and start all nodes that are down.')];
     const advice = `The log no longer has the missing entries, and no responding replica has the state. Start the replicas that are down, or restart ${formatList(nodes)} on the previous data: check that the volumes are mounted. If that data is permanently lost, ${RECOVERY_STEPS}`;
     return [{ ...findingOf(outage, advice), step: 'RETURN_DATA' }];
