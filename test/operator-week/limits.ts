@@ -82,6 +82,8 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
         const listed = withRole(configuration, 'leader').filter(({ node }) => spec.election?.includes(node));
         const hasLostData = (member: (typeof listed)[number]): boolean =>
           cluster.machine(member.node).isUp &&
+          // The members refuse all messages of a group with another identity, and so also the announcement of the loss.
+          cluster.machine(member.node).lines.get(spec.name)?.slip === undefined &&
           cluster.areConnected(caller, member.node) &&
           !model.isDataOf(spec.name, member, cluster.storages.get(member.node));
         return !listed.some((member) => works(member, configuration)) && !listed.every(hasLostData);
