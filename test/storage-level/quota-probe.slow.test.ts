@@ -23,8 +23,9 @@ const simulateQuota = async () => {
   await using handle = await open(import.meta.filename);
   const files: FileHandle = Object.getPrototypeOf(handle);
   vi.spyOn(files, 'appendFile').mockImplementation(async function (this: FileHandle, data) {
-    if (exceeds(this, data.length)) throw Object.assign(new Error('EDQUOT: disk quota exceeded, write'), { code: 'EDQUOT' });
-    quota.probedBytes += data.length;
+    const { length } = data as Uint8Array;
+    if (exceeds(this, length)) throw Object.assign(new Error('EDQUOT: disk quota exceeded, write'), { code: 'EDQUOT' });
+    quota.probedBytes += length;
   });
   const { batch } = ClassicLevel.prototype;
   const limitedBatch = function (this: ClassicLevel, puts: readonly { readonly value: Uint8Array }[], options: object) {
