@@ -202,6 +202,13 @@ describe("a plug-in's policy", () => {
     expect(pathOf(cluster)).toBe(reason);
   });
 
+  test('that returns false, as from `isActive && reason`, gives no reason', () => {
+    const never = fastMode(() => ({ reasonToClose: () => false as never, decided() {}, closed() {} }));
+    const cluster = new WideAreaCluster(equidistant(5, 60), fastPaxos(), never);
+    writeAt(cluster, ['b'], 500);
+    expect(pathOf(cluster)).toBe('open');
+  });
+
   test('needs its services on the nodes that may lead, and not on clients', () => {
     const cluster = new VirtualCluster({ parts: [counterGroup(fastPaxos(), 'a', policy)] });
     expect(() => cluster.startAll(['a'])).toThrow(expect.objectContaining({ code: 'MISSING_PART' }));
