@@ -39,7 +39,7 @@ const hasIndices = (part: unknown): boolean => Array.isArray(part) || (ArrayBuff
 const UNUSUAL: readonly Step[] = [
   (_, __, number) => at(REFUSED, number)[1](),
   (_, buffer, number) => new (at(VIEWS, number))(buffer, 2 * (number % 13), 2),
-  (_, buffer, number) => (number % 4 === 0 ? buffer : Buffer.from(buffer, number % 28, 4)),
+  (_, buffer, number) => (number % 4 === 0 ? buffer : new Uint16Array(buffer, 2 * (number % 14), 2)),
   (pick, _, number) => define(pick(), at(KEYS, number), 1),
   (pick) => define(pick(), Symbol('key'), 1),
   (pick, _, number) => ((part) => (hasIndices(part) ? part : define(part, at(KEYS, number), 1, false)))(pick()),

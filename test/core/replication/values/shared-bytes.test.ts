@@ -50,6 +50,24 @@ test.each(REPLACEMENTS)('a command may replace %s by a view of its bytes', (_, c
   expect(value.all()).toStrictEqual(expected);
 });
 
+test('a Buffer of exactly the same bytes, which lodash makes as its clone, counts as a copy', () => {
+  const cloneOf = (bytes: Value['bytes']) => bytes.subarray();
+  const part = replicated({
+    initial: initial(),
+    commands: {
+      save: (value) => ({ before: (value.other = cloneOf(value.bytes)), after: value.bytes }),
+      put: (value, pair: Value['list']) => void (value.list = pair),
+      clear: (value) => void [value.bytes.fill(0), value.list[0]!.fill(0)],
+    },
+    reads: { copies: (value) => [value.other, value.list[1]] },
+  });
+  const [value, { bytes }] = [testValue(part), initial()];
+  expect(value.save()).toEqual({ before: bytes, after: bytes });
+  value.put([bytes, cloneOf(bytes)]);
+  value.clear();
+  expect(value.copies()).toEqual([bytes, bytes]);
+});
+
 test('the same holds where every replica runs the command', async () => {
   const run = (command: Case[1]) => {
     const part = definitionOf(command, { protocol: epaxos(undefined, {}) });

@@ -5,7 +5,7 @@ import { ABSENT, digestOf, digestOfWrite, locationOf } from './mutation-digest.j
 import { ExposedBuffer, isForeign, isObject, OwnedObject, rawOf } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { stepTo } from './property-paths.js';
-import { type Binary, bufferOf, findSharedBytes, SHARED_BYTES_PROBLEM } from './shared-bytes.js';
+import { areEqualSizedBuffers, type Binary, bufferOf, findSharedBytes, SHARED_BYTES_PROBLEM } from './shared-bytes.js';
 import { isTemporal } from './temporal-values.js';
 import { keptPartError, type WriteRecorder } from './write-recorder.js';
 
@@ -83,10 +83,10 @@ export class Adopter {
   checkParts(isInValue: (raw: object) => boolean): void {
     const binaries = this.#binaries;
     if (binaries === undefined) return;
-    const owners = Map.groupBy(
-      binaries.filter(({ byteLength }) => byteLength > 0),
-      (binary) => ExposedBuffer.ownerOf(bufferOf(binary)),
-    );
+    const owners = Map.groupBy(binaries, (binary) => {
+      const owner = ExposedBuffer.ownerOf(bufferOf(binary));
+      return owner === undefined || binary.byteLength === 0 || areEqualSizedBuffers(binary, owner) ? undefined : owner;
+    });
     const shared = findSharedBytes(binaries) ?? [...owners].find(([owner]) => owner !== undefined && isInValue(owner))?.[1][0];
     if (shared !== undefined) this.#drop(this.#copies.get(shared), SHARED_BYTES_PROBLEM);
   }
