@@ -329,7 +329,9 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   NO_QUORUM: (outages, view) => (outages[0]?.isTotal ? leaderlessGroups : cutOffNodes)(outages, view),
   NO_REPLICA: advise('Start one of those nodes, or repair the network to it.'),
   COMMAND_QUARANTINED: (outages) => quarantineFindings(groupsIn(outages), outages[0]?.isTotal ? 'nothing commits' : 'may soon'),
-  REPLICA_CHECKING: unhealthyReplicas('The replica waits for the results of the other replicas. Start the nodes that are down.'),
+  REPLICA_CHECKING: unhealthyReplicas(
+    'The replica waits for the results of the other replicas. Start the nodes that are down. If a command threw and a node is lost for good, start an empty one under its name, or deploy a fix of that command.',
+  ),
   REPLICA_REPAIRING: unhealthyReplicas('Wait while the replica copies the state of another node, unless it cannot save its own.'),
   REPLICA_FAILED: unhealthyReplicas('The node stops. Its log shows the error and the remedy.'),
   REPLICA_STALLED: stalledReplicas,
