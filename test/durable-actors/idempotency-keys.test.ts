@@ -118,6 +118,14 @@ describe('a refusal does not use up the key', () => {
   });
 });
 
+test('a refused turn that has no claim also leaves its turnId to the next call', async () => {
+  const bed = await testActors(partOf({ maxInboxMessages: 1 }));
+  await bed.actors.Account('ben').order(0);
+  expect(await outcomeOf(bed.actors.Account('ada', KEYED).order(2))).toBe('INBOX_FULL');
+  const { actors } = await bed.deploy(partOf());
+  expect([await actors.Account('ada', KEYED).order(2), runs.slice(1)]).toEqual([1, [runs[1], runs[1]]]);
+});
+
 test('after an hour, a key starts a new turn, whose messages, timers and tasks have new ids', async () => {
   const { actors, advance } = await testActors(partOf());
   const results = [];
@@ -151,6 +159,39 @@ test('a full budget refuses only new keys, before their methods run, until keys 
 });
 
 describe('in a cluster', () => {
+  test.each([
+    ['add', 12, 1],
+    ['add', 11, 2],
+    ['topUp', 12, 2],
+  ] as const)('a new key of %s in log format %i costs %i writes', async (method, format, writes) => {
+    const cluster = new ActorCluster(() => partOf({ log: { format } }));
+    const call = (idempotencyKey: string) => cluster.actors('a').Account('ada', { idempotencyKey })[method](10);
+    const countWrites = async (): Promise<number> => {
+      await cluster.sleep(500);
+      return cluster.node(cluster.leader()).status().groups.actors?.applied ?? 0;
+    };
+    await call('first');
+    const before = await countWrites();
+    expect([await call('second'), await call('second'), runs.length]).toEqual([20, 20, 2]);
+    expect((await countWrites()) - before).toBe(writes);
+  });
+
+  test('two hosts that run one new key at the same time commit one turn', async () => {
+    const cluster = new ActorCluster(() => partOf());
+    const add = (id: string, options?: typeof KEYED) => cluster.actors(id).Account('ada', options).add(10);
+    await cluster.whileAlone('a', () =>
+      cluster.whileAlone('b', async () => {
+        for (const id of ['a', 'b']) await add(id);
+        await cluster.sleep(500);
+        expect([await Promise.all([add('a', KEYED), add('b', KEYED)]), runs.length]).toEqual([
+          [30, 30],
+          expect.toSatisfy((count) => count >= 4),
+        ]);
+      }),
+    );
+    expect(await cluster.actors('c').Account.state('ada')).toEqual({ balance: 30 });
+  });
+
   test('a turn keeps its id through the crash of its caller and all members, whose options differ', async () => {
     const cluster = new ActorCluster((id) => partOf({ idempotencyRetention: 1000 * id.charCodeAt(0), maxIdempotencyBytes: 5000 }));
     const topUp = (id: string) =>

@@ -8,6 +8,7 @@ const model: BoundedModel<State, Steps> = {
   tries: {
     reserveKey: () => CALLS.flatMap((call) => BOOLEANS.map((isNewId) => ({ call, isNewId }))),
     commitKeyed: ({ running }) => CALLS.filter((call) => running[call] !== 0).map((call) => ({ call })),
+    commitUnreserved: () => CALLS.flatMap((call) => BOOLEANS.map((isRefused) => ({ call, isRefused }))),
     answerKeyed: ({ hasOutcome, answered }) =>
       CALLS.filter((call) => hasOutcome && !answered[call]).flatMap((call) =>
         BOOLEANS.flatMap((isRecorded) => BOOLEANS.map((isOutlived) => ({ call, isRecorded, isOutlived }))),

@@ -14,7 +14,7 @@ export interface State {
   running: number[];
   /** Only the invariants read this and the next fields. */
   answered: boolean[];
-  /** The number of turn ids and of commits since the key last expired. */
+  /** The number of turn ids that were reserved or committed, and of commits, since the key last expired. */
   turnIds: number;
   commits: number;
   hasCommittedAfterAnswer: boolean;
@@ -25,12 +25,27 @@ export interface Steps {
   /** Reserves the key, and starts the call's turn. */
   readonly reserveKey: { readonly call: number; readonly isNewId: boolean };
   readonly commitKeyed: { readonly call: number };
+  /**
+   * Commits a synchronous turn that has run under an id of its own, at any earlier time. Such a run has no effect unless it commits.
+   * If it `isRefused`, the commit only ends the call, and reserves that id for the next one.
+   */
+  readonly commitUnreserved: { readonly call: number; readonly isRefused: boolean };
   /** Gives the key's outcome to a duplicate. */
   readonly answerKeyed: { readonly call: number; readonly isRecorded: boolean; readonly isOutlived: boolean };
   readonly expireKey: Readonly<Record<never, never>>;
 }
 
 export const CALLS = [0, 1, 2];
+
+const endCall = (state: State, call: number): void => {
+  [state.running[call], state.ended[call], state.answered[call]] = [0, true, true];
+};
+
+const commit = (state: State, call: number): void => {
+  state.hasCommittedAfterAnswer ||= state.answered[call] === true;
+  [state.reserved, state.hasOutcome, state.commits] = [0, true, state.commits + 1];
+  endCall(state, call);
+};
 
 /** Specifies how the calls with one idempotency key share a turn. */
 export const keySpecification: Specification<State, Steps> = {
@@ -63,10 +78,19 @@ export const keySpecification: Specification<State, Steps> = {
 
     commitKeyed: {
       when: { 'the key has no outcome': ({ hasOutcome }) => !hasOutcome },
-      does: (state, { call }) => {
-        state.hasCommittedAfterAnswer ||= state.answered[call] === true;
-        [state.reserved, state.hasOutcome, state.commits] = [0, true, state.commits + 1];
-        [state.running[call], state.ended[call], state.answered[call]] = [0, true, true];
+      does: (state, { call }) => commit(state, call),
+    },
+
+    commitUnreserved: {
+      when: {
+        'the call has not ended': ({ ended }, { call }) => !ended[call],
+        'the key has no outcome': ({ hasOutcome }) => !hasOutcome,
+        'the key is not reserved': ({ reserved }) => reserved === 0,
+      },
+      does: (state, { call, isRefused }) => {
+        [state.reserved, state.turnIds] = [++state.lastTurnId, state.turnIds + 1];
+        if (isRefused) endCall(state, call);
+        else commit(state, call);
       },
     },
 
@@ -90,7 +114,7 @@ export const keySpecification: Specification<State, Steps> = {
 
   invariants: {
     'a key commits one turn until it expires': ({ commits }) => commits <= 1,
-    'all runs of that turn share one id': ({ turnIds }) => turnIds <= 1,
+    'the commit of that turn, and all its runs under a reservation, share one id': ({ turnIds }) => turnIds <= 1,
     'no call commits after its answer': ({ hasCommittedAfterAnswer }) => !hasCommittedAfterAnswer,
   },
 };

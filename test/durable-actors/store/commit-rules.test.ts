@@ -40,3 +40,17 @@ test('from version 4, a claimed turn that is ahead of the log sets the earliest 
   const results = [{ claim: 5, now: 90 }, { claim: 5, now: 70 }, { now: 90 }, { now: 91 }].map(commit);
   expect([results, store.tables.turnTime]).toEqual([['done', 'done', 'done', 'conflict'], 90]);
 });
+
+test('a commit without a claim takes only a free key, and a refused one reserves the id of its call', () => {
+  const { store, commit } = start(4);
+  const keyOf = (id: string) => ({ id, argsDigest: 'args', retentionMs: 1000, maxBytes: 700 });
+  const keyed = (id: string, key: string, isRefusal?: true) =>
+    commit({ call: { id, expiresAt: 5000 }, idempotency: keyOf(key), isRefusal });
+  expect([keyed('1', 'used'), keyed('2', 'used')]).toEqual(['done', 'conflict']);
+  expect([keyed('3', 'reserved', true), keyed('4', 'reserved')]).toEqual(['done', 'conflict']);
+  expect(keyed('5', 'beyond the budget')).toBe('conflict');
+  expect(store.tables.idempotency.all()).toEqual([
+    { id: 'used', argsDigest: 'args', expiresAt: 1050, outcome: encodeSuccess('') },
+    { id: 'reserved', argsDigest: 'args', expiresAt: 5001, turnId: '3', isRefused: true },
+  ]);
+});

@@ -1,9 +1,11 @@
 import type { RuntimeContext } from '../context/runtime-context.js';
 import type { ActorId } from '../encoding/actor-id.js';
 import { encodeFailure } from '../encoding/outcome.js';
+import type { KeyUse } from '../store/commands.js';
+import { isKeyFree } from '../store/idempotency-rules.js';
 import { isTooLarge } from '../turns/turn-outcomes.js';
 import { CRASHES_TO_ISOLATE, type TurnPolicy } from '../turns/turn-policy.js';
-import { type INBOX, invocationOf, MAX_BATCH_TURNS, type Work, type WorkQueue } from '../turns/work-queue.js';
+import { type INBOX, invocationOf, isCall, MAX_BATCH_TURNS, type Work, type WorkQueue } from '../turns/work-queue.js';
 import { Claim } from './claim.js';
 import type { CommitPipeline } from './commit-pipeline.js';
 
@@ -39,7 +41,15 @@ export class ClaimKeeper {
   /** Returns true if even a synchronous turn needs a claim. */
   isRequiredFor(work: Work): boolean {
     const { policy } = this.parts;
-    return this.#isContended || policy.isSuspect(work) || policy.isClaimedElsewhere;
+    if (this.#isContended || policy.isSuspect(work) || policy.isClaimedElsewhere) return true;
+    return isCall(work) && work.idempotency !== undefined && !this.#mayCommitTake(work.idempotency);
+  }
+
+  /** Returns true if a commit will probably find a key free. The store decides that, and this only avoids running a method in vain. */
+  #mayCommitTake(key: KeyUse): boolean {
+    const { replica, store } = this.parts.context;
+    // Nodes of 0.14 would execute such a commit without checking the key's reservation or budget.
+    return replica.recordsClasses && !this.parts.pipeline.hasKey(key) && isKeyFree(replica.tables, key, store.pendingOperations);
   }
 
   /** Claims the actor for the next turn. If that is synchronous, the claim also names those that follow, so that they are pipelined. */
@@ -62,7 +72,7 @@ export class ClaimKeeper {
     });
     // The first attempt of a retried call may still arrive. Only the replica of a new grant is sure to show that the call has ended.
     // Spec rule "start: the claim of a retry is not kept"
-    claim.isClosing ||= policy.isSuspect(first) || policy.isTask;
+    claim.isClosing ||= policy.needsNewClaim(first) || policy.isTask;
     [this.current, this.#isContended] = [claim, false];
     this.onChange(true);
   }
@@ -115,7 +125,7 @@ export class ClaimKeeper {
   covers(claim: Claim, work: Work | typeof INBOX | undefined): boolean {
     if (claim.turns.size > 0) return typeof work === 'object' && claim.turns.has(invocationOf(work).id);
     // Spec rule "start: a retry gets a new claim"
-    return this.mayKeep(claim) && !(typeof work === 'object' && this.parts.policy.isSuspect(work));
+    return this.mayKeep(claim) && !(typeof work === 'object' && this.parts.policy.needsNewClaim(work));
   }
 
   mayKeep(claim: Claim): boolean {

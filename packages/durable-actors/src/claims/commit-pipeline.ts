@@ -2,7 +2,7 @@ import type { RuntimeContext } from '../context/runtime-context.js';
 import type { ActorId } from '../encoding/actor-id.js';
 import { maxJsonBytes } from '../encoding/format.js';
 import { ActorView } from '../state/actor-view.js';
-import type { Commit, OperationResult } from '../store/commands.js';
+import type { Commit, KeyUse, OperationResult } from '../store/commands.js';
 import type { Claim } from './claim.js';
 
 export interface CommitListener {
@@ -25,6 +25,8 @@ export class CommitPipeline {
   #bytes = 0;
   /** The replica is of no use until it has applied this many commands, which include the last commit. */
   #requiredCommands = 0;
+  /** The ids of the idempotency keys of the commits in flight. */
+  #keys: Set<string> | undefined;
 
   constructor(
     private readonly context: RuntimeContext,
@@ -42,6 +44,10 @@ export class CommitPipeline {
   /** True if the local replica includes all commits of this pipeline. */
   get isReplicaCurrent(): boolean {
     return this.#bytes === 0 && this.context.replica.tables.appliedCommands >= this.#requiredCommands;
+  }
+
+  hasKey({ id }: KeyUse): boolean {
+    return this.#keys?.has(id) === true;
   }
 
   /** Notes that the local replica is current once it has applied this many commands. */
@@ -71,6 +77,7 @@ export class CommitPipeline {
     const bytes = effectBytes + maxJsonBytes(characters);
     const readers = view.advance(commit);
     this.#bytes += bytes;
+    if (commit.idempotency !== undefined) (this.#keys ??= new Set()).add(commit.idempotency.id);
     const onEnd = (result: OperationResult | Error, appliedCommands: number): void => {
       if (result instanceof Error && listener.shouldResubmit?.(result)) {
         const resubmit = () => (listener.shouldResubmit?.(result) ? store.queueOperation(commit, bytes, onEnd) : onEnd(result, 0));
@@ -78,6 +85,7 @@ export class CommitPipeline {
       }
       const isDone = result === 'done';
       this.#bytes -= bytes;
+      if (commit.idempotency !== undefined) this.#keys?.delete(commit.idempotency.id);
       this.requireCommands(appliedCommands);
       // Spec rule "start: no commit has failed since the load"
       if (!isDone) this.view = undefined;

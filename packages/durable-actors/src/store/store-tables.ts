@@ -125,6 +125,7 @@ export class StoreTables {
   checkCallHasEnded(call: CallId): Exclude<OperationResult, 'done' | 'conflict'> | undefined {
     const record = this.calls.get(call);
     // Spec rule "commit: the call has no recorded outcome"
+    // Spec rule "commitUnreserved: the call has not ended"
     if (typeof record === 'string') return { outcome: record };
     // Spec rule "commit: the call has not expired"
     return this.time > call.expiresAt || call.expiresAt > this.time + MAX_CALL_LIFETIME_MS ? 'expired' : undefined;

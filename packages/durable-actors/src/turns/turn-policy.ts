@@ -77,12 +77,15 @@ export class TurnPolicy {
 
   /**
    * Returns true if a turn may have run before, and may have crashed a host. A claim must then name it before it runs, so that the next
-   * crash is counted. Any keyed call may be the retry of another caller's.
+   * crash is counted.
    */
   isSuspect(work: Work): boolean {
-    return isCall(work)
-      ? isRetry(work) || work.idempotency !== undefined
-      : work.reruns.length > 0 || work.dueAt <= this.context.replica.tables.hosts.suspectUntil;
+    return isCall(work) ? isRetry(work) : work.reruns.length > 0 || work.dueAt <= this.context.replica.tables.hosts.suspectUntil;
+  }
+
+  /** Returns true if a kept claim cannot serve a turn. Any keyed call may be the retry of another caller's. */
+  needsNewClaim(work: Work): boolean {
+    return this.isSuspect(work) || (isCall(work) && work.idempotency !== undefined);
   }
 
   /** Returns the number of lost sessions for which a turn is blamed. Version 1 of the store does not count them. */

@@ -19,7 +19,7 @@ export const voucherClassOn = (environment: ActorEnvironment, checker: KeyChecke
     state = { stamp: '' };
 
     redeem(key: string): string {
-      checker.onRun(key, this.turnId);
+      checker.onSynchronousRun(key, this.turnId);
       const redemption: Redemption = { key, turnId: this.turnId, retentionMs, stamp: environment.newStamp() };
       const action = random.pick(['write', 'write', 'read', 'delete', 'throw']);
       if (action === 'throw') throw new Error(JSON.stringify(redemption));

@@ -82,6 +82,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['actor-turn-outlives-lease', 'durable-actors/claims.slow.test.ts', 'aborts its turns before they run elsewhere'],
   ['actor-lease-counts-from-result', LEASE_RULES, 'however late its result arrives'],
   ['actor-turn-outlives-session', 'durable-actors/claims.slow.test.ts', 'aborts its turns before they run elsewhere'],
+  ['actor-commit-takes-reserved-key', 'durable-actors/store/commit-rules.test.ts', 'takes only a free key'],
   ['history-lost-update-not-read', 'durable-actors/feeds.slow.test.ts', 'although updates are lost or repeated'],
   ['task-callback-survives-cancellation', 'durable-actors/tasks.test.ts', 'loses the callback that it has queued'],
   ['copy-votes', BAD_BUILDS, 'a copy of a canary is no second vote'],
