@@ -1,9 +1,9 @@
 import { errorFrom } from '@synod/core';
 import type { Newable, ResolutionContext } from 'inversify';
 import { EMPTY, type ObservableInput } from 'rxjs';
+import { refuseGetters } from '../encoding/getters.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { encodeValue, MAX_VALUE_BYTES } from '../encoding/values.js';
-import { refuseGetters } from '../state/getters.js';
 import type { DurableActor } from './durable-actor.js';
 import { History } from './history.js';
 import type { RegisteredClass } from './registered-class.js';

@@ -1,10 +1,10 @@
 import { RefusedError } from '@synod/core';
 import { type BuiltInAccess, InheritedMembers, isTemporal } from '@synod/core/internal';
+import { getterError, refuseGetters } from '../encoding/getters.js';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type EncodingHint, minJsonSize } from '../encoding/values.js';
 import { copyWithoutViews, MAX_DEPTH, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
-import { getterError, refuseGetters } from './getters.js';
 import { type BuiltIn, disableMutators, hasDisabledMutators, isBuiltIn, type RefuseChange } from './read-only-objects.js';
 
 type Data = Record<PropertyKey, unknown>;

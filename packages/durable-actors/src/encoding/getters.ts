@@ -1,8 +1,8 @@
 import { RefusedError } from '@synod/core';
 import { pathTo, stepTo } from '@synod/core/internal';
-import { markPermanent } from '../encoding/permanent-error.js';
-import { isPlainObject } from '../encoding/plain-object.js';
-import { targetOf } from '../encoding/views.js';
+import { markPermanent } from './permanent-error.js';
+import { isPlainObject } from './plain-object.js';
+import { targetOf } from './views.js';
 
 export const getterError = (path: string): RefusedError =>
   markPermanent(new RefusedError('NOT_PLAIN_DATA', `${path} is a getter, which would be stored as a constant. Put it into the class`));
