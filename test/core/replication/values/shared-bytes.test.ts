@@ -1,4 +1,4 @@
-import { replicated, silentLogger } from '@synod/core';
+import { msgpack, replicated, silentLogger } from '@synod/core';
 import { testValue } from '@synod/core/testing';
 import { epaxos } from '@synod/epaxos';
 import { expect, test, vi } from 'vitest';
@@ -89,4 +89,11 @@ test('the check of a typed array does not list its indices', () => {
   const wasListed = keys.mock.calls.some(([object]) => object === bytes);
   keys.mockRestore();
   expect([problem, wasListed]).toEqual([undefined, false]);
+});
+
+test('bytes that MessagePack has decoded, and marked with a view, are still data', () => {
+  const bytes = Buffer.from(msgpack().encode({ text: 'a' }));
+  msgpack().decode(bytes);
+  expect([Object.hasOwn(bytes, 'dataView'), problemOf(bytes)]).toEqual([true, undefined]);
+  expect(problemOf(Object.assign(bytes, { name: 'a' }))).toContain('name');
 });

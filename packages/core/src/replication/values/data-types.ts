@@ -131,10 +131,17 @@ const namedKeyOf = (value: object, type: DataType): string | undefined => {
   if (Array.isArray(value)) {
     if (Object.hasOwn(value, 'index') || (isDense(value) && Object.values(value).length === value.length)) return undefined;
   } else if (ArrayBuffer.isView(value) && type !== 'DataView') {
-    if (isDeepStrictEqual?.(value, Uint8Array.prototype.subarray.call(value))) return undefined;
+    // msgpackr and cbor-x cache a view on the bytes that they decode.
+    const { dataView } = value as { readonly dataView?: unknown };
+    const cache = dataView instanceof DataView && dataView.buffer === value.buffer ? { dataView } : {};
+    if (isDeepStrictEqual?.(value, Object.assign(Uint8Array.prototype.subarray.call(value), cache))) return undefined;
+    return Object.keys(value).find((key) => isNamedKey(value, key) && !Object.hasOwn(cache, key));
   } else return Object.getOwnPropertyNames(value).find((name) => !isHiddenMethod(value, name));
-  return Object.keys(value).find((key) => String(Number(key) >>> 0) !== key || Number(key) >= (value as unknown[]).length);
+  return Object.keys(value).find((key) => isNamedKey(value, key));
 };
+
+const isNamedKey = (items: object, key: string): boolean =>
+  String(Number(key) >>> 0) !== key || Number(key) >= (items as readonly unknown[]).length;
 
 /** The guards of Synod and of immer override the methods of a collection or date in this way. */
 const isHiddenMethod = (object: object, name: string): boolean => {
