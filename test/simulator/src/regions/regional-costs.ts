@@ -97,6 +97,8 @@ export function* trafficTable(): Generator<string> {
   yield header('Copies of a command from a follower', '`multiPaxos`', '`fastPaxos`');
   for (const kB of [30, 100]) {
     const clusters = [multiPaxos(), fastPaxos()].map((protocol) => new WideAreaCluster(equidistant(5, 30), protocol));
+    // The fast path opens only once several writes have shown a gain.
+    for (const cluster of clusters) for (let i = 0; i < TRAFFIC_WRITES; i++) cluster.write('b');
     yield row(`${kB} kB, 5 nodes`, ...clusters.map((cluster) => copiesOf(cluster, 'b', 1000 * kB)));
   }
 }
