@@ -13,6 +13,7 @@ export const ALLOWED: readonly (readonly [name: string, create: () => unknown])[
   ...VIEW_CLASSES.map((View) => [View.name, () => new View(Uint8Array.from({ length: 16 }, (_, i) => i).buffer)] as const),
   ['a part of a Float16Array', () => Float16Array.of(1, 0.5, -0.25).subarray(1)],
   ['an ArrayBuffer and a Buffer', () => [Uint8Array.of(1).buffer, Buffer.of(2)]],
+  ['a sparse array with a number beyond the indices', () => Object.assign([], { 3: 1, 5000000000: 2 })],
   ['pooled Buffers', () => [Buffer.from('a'), Buffer.from('b')]],
   ['adjacent parts of one buffer', () => ((all) => [all.subarray(1), all.subarray(0, 1), all.subarray(1, 1)])(Int16Array.of(1, 2))],
   ['collections and dates', () => new Map([[new Date(5), new Set([new Date(Number.NaN)])]])],

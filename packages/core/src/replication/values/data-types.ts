@@ -130,6 +130,8 @@ const isDeepStrictEqual = nodeProcess()?.getBuiltinModule?.('node:util').isDeepS
 const namedKeyOf = (value: object, type: DataType): string | undefined => {
   if (Array.isArray(value)) {
     if (Object.hasOwn(value, 'index') || (isDense(value) && Object.values(value).length === value.length)) return undefined;
+    // A sparse array keeps every key of digits, also beyond the range of indices.
+    if (!isDense(value)) return Object.keys(value).find((key) => !/^\d+$/.test(key));
   } else if (ArrayBuffer.isView(value) && type !== 'DataView') {
     // msgpackr and cbor-x cache a view on the bytes that they decode.
     const { dataView } = value as { readonly dataView?: unknown };
