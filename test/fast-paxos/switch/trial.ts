@@ -1,10 +1,14 @@
 import { coordination } from '@synod/coordination';
-import { type MultiPaxosSettings, multiPaxos, type Node, type Part, replicated } from '@synod/core';
+import { group, type MultiPaxosSettings, multiPaxos, type Node, type Part, replicated, stateMachine } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
+import { fastMode } from '@synod/fast-paxos';
 import { sqliteDatabase } from '@synod/sqlite';
 import { homeSite } from '../../../examples/fast-paxos-plugin/src/index.js';
+import { protocolOf } from '../../../packages/redis-store/src/node-components.js';
+import { ObservedMachine, PeerChannel } from '../../../packages/redis-store/src/server/peers/peer-channel.js';
 import { storeGroup } from '../../../packages/redis-store/src/start-store-node.js';
 import { call } from '../../redis-store/support/store.js';
+import { FixedLimitFastMode } from '../../simulator/src/fixed-limit-fast-mode.js';
 import { fastPaxos } from '../../simulator/src/fixed-limit-fast-paxos.js';
 
 /** The programs through which a group is rolled: Multi-Paxos, Fast Paxos, and Fast Paxos with `homeSite`. */
@@ -70,9 +74,18 @@ export const locksAt = (stage: Stage) => {
   return { part, next: (node) => node.of(part).lock('one', async ({ token }) => token) } satisfies Product;
 };
 
+/** The store's group, with a policy that opens the fast path on three nodes. */
+const fastStore = () =>
+  group(
+    'kv',
+    protocolOf({ protocol: 'fast-paxos', startedAs: 'multi-paxos' }),
+    stateMachine(() => new ObservedMachine(undefined, new PeerChannel())),
+    fastMode((options) => new FixedLimitFastMode(options)),
+  );
+
 /** The store takes no plug-in, so its last two stages are the same. */
 export const storeAt = (stage: Stage): Product => {
-  const part = storeGroup(stage === 'classic' ? { protocol: 'multi-paxos' } : { protocol: 'fast-paxos', startedAs: 'multi-paxos' });
+  const part = stage === 'classic' ? storeGroup({ protocol: 'multi-paxos' }) : fastStore();
   return { part, next: async (node) => Number((await node.of(part).submit([call('INCR', 'one')], LONG_DEADLINE))[0]) };
 };
 
