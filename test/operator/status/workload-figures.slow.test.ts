@@ -57,3 +57,29 @@ test('the groups of a node share the rate at which they are measured', async () 
   cluster.run(6000);
   expect(megabytesOnA()).toBe(2);
 });
+
+test('a large group is not read while it is busy, and has the size of its latest snapshot instead', async () => {
+  const { cluster, sizeOn, measure, write } = started();
+  const megabytesOnA = (): number => Math.round(Number(sizeOn('a')) / 1e6);
+  const keepBusy = async (): Promise<void> => {
+    cluster.node('a').measureData();
+    for (let i = 0; i < 600; i++) await write(texts, 1, 0);
+  };
+  await write(texts, 21, 100_000);
+  measure(['a']);
+  cluster.run(5000);
+  expect(megabytesOnA()).toBe(2);
+
+  await write(texts, 41, 100_000);
+  await keepBusy();
+  cluster.node('a').measureData();
+  cluster.run(60_000);
+  expect(megabytesOnA()).toBe(2);
+
+  const snapshotOnA = (): number => Number(cluster.node('a').status().groups.texts?.snapshot);
+  for (const before = snapshotOnA(); snapshotOnA() === before;) await write(texts, 61, 100_000);
+  await keepBusy();
+  cluster.node('a').measureData();
+  cluster.run(1);
+  expect(megabytesOnA()).toBe(6);
+});

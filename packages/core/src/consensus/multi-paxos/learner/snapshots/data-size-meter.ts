@@ -13,6 +13,9 @@ const STEP_PAUSE_MS = 2;
 /** A huge container blocks the thread while it is copied. A step of 30 ms delays the next measurement by 18 s, and one of 300 ms by 30 min. */
 const pauseAfterStepMs = (stepMs: number): number => Math.min(20 * stepMs ** 2, 3_600_000);
 
+/** All replicas of a group read their data at about the same time. Beyond both of these, that would delay the group's calls. */
+const BUSY_GROUP = { bytes: 1024 * 1024, slotsPerSecond: 50 };
+
 /** The time from which the groups of a thread may begin their next measurement. */
 class Pace {
   readyAt = Number.NEGATIVE_INFINITY;
@@ -21,7 +24,7 @@ class Pace {
 /**
  * Measures a replica's data on request, by reading a snapshot in small steps. The sizes of log entries do not show what a command overwrites
  * or deletes, and equal replicas write their durable snapshots at different times. A state machine that knows its size is not read, and
- * one that would block the node has only an estimate.
+ * one that would block the node has only an estimate. A large, busy group writes durable snapshots regularly, and has their size.
  */
 export class DataSizeMeter {
   /** The last measured size, or null before the first. */
@@ -29,6 +32,7 @@ export class DataSizeMeter {
   readonly #pace: Pace;
   /** The replica's next slot at the last measurement. */
   #measuredBelow: number | undefined;
+  #lastRequest: { readonly at: number; readonly next: number };
   #isPending = false;
   #scan: { readonly next: number; readonly chunks: Iterator<Uint8Array>; bytes: number } | undefined;
 
@@ -36,17 +40,23 @@ export class DataSizeMeter {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: Pick<Replica, 'next' | 'reportedBytes' | 'snapshotsInSteps' | 'snapshotOfData'>,
-    private readonly snapshots: Pick<SnapshotWriter, 'estimate'>,
+    private readonly snapshots: Pick<SnapshotWriter, 'estimate' | 'next' | 'size'>,
   ) {
     this.#pace = context.shared?.(Pace) ?? new Pace();
+    this.#lastRequest = { at: context.now(), next: replica.next };
   }
 
   onMeasureData(): void {
     const { replica, snapshots } = this;
+    const [now, last] = [this.context.now(), this.#lastRequest];
+    this.#lastRequest = { at: now, next: replica.next };
+    const isBusy = 1000 * (replica.next - last.next) > BUSY_GROUP.slotsPerSecond * (now - last.at);
     const knownBytes = replica.reportedBytes ?? (replica.snapshotsInSteps ? undefined : snapshots.estimate);
     if (knownBytes !== undefined) this.bytes = knownBytes;
-    else if (!this.#isPending && this.#measuredBelow !== replica.next) {
-      const now = this.context.now();
+    else if (isBusy && (this.bytes ?? snapshots.estimate) > BUSY_GROUP.bytes) {
+      this.#endScan();
+      if (snapshots.next > (this.#measuredBelow ?? 0)) [this.bytes, this.#measuredBelow] = [snapshots.size, snapshots.next];
+    } else if (!this.#isPending && this.#measuredBelow !== replica.next) {
       const startAt = Math.max(this.#pace.readyAt, now);
       this.#pace.readyAt = startAt + (this.bytes ?? snapshots.estimate) / BYTES_PER_MS;
       this.#isPending = true;
@@ -58,13 +68,12 @@ export class DataSizeMeter {
     const { context } = this;
     const startedAt = context.now();
     try {
-      this.#isPending = this.#step();
+      if (this.#step()) this.#startTimer(STEP_PAUSE_MS);
+      else this.#endScan();
     } catch (error) {
       context.logger.warn(`this node cannot measure the size of its data: ${formatForLog(error)}`);
-      this.#isPending = false;
+      this.#endScan();
     }
-    if (this.#isPending) this.#startTimer(STEP_PAUSE_MS);
-    else this.#scan = undefined;
     this.#pace.readyAt = Math.max(this.#pace.readyAt, startedAt + pauseAfterStepMs(context.now() - startedAt));
   }
 
@@ -75,6 +84,12 @@ export class DataSizeMeter {
     if (done) [this.bytes, this.#measuredBelow] = [scan.bytes, scan.next];
     else scan.bytes += value.length;
     return !done;
+  }
+
+  #endScan(): void {
+    if (this.#isPending) this.effects.stopTimer('measure');
+    this.#scan?.chunks.return?.();
+    [this.#scan, this.#isPending] = [undefined, false];
   }
 
   #startTimer(ms: number): void {
