@@ -19,11 +19,17 @@ const flagsSetWith = async (...given: string[]): Promise<unknown> => {
 test('runNode stops pretenuring at once, and makes full collections rare only once the heap is large', async () => {
   expect(await flagsSetWith()).toEqual({
     small: ['--no-allocation-site-pretenuring'],
-    large: ['--heap-growing-percent=300', '--memory-reducer-gc-count=0', ...ON_FEW_CORES],
+    large: ['--heap-growing-percent=300', '--external-memory-accounted-in-global-limit', '--memory-reducer-gc-count=0', ...ON_FEW_CORES],
   });
 });
 
 test('runNode keeps the flags of the command line', async () => {
-  const given = ['--allocation-site-pretenuring', '--heap_growing_percent=50', '--memory-reducer', '--parallel-scavenge'];
+  const given = [
+    '--allocation-site-pretenuring',
+    '--heap_growing_percent=50',
+    '--memory-reducer',
+    '--external-memory-accounted-in-global-limit',
+    '--parallel-scavenge',
+  ];
   expect(await flagsSetWith(...given)).toEqual({ small: [], large: [] });
 });

@@ -24,6 +24,8 @@ export const tuneGarbageCollector = (): void => {
     observer.disconnect();
     // This is the largest factor that V8 picks by itself. Its heap limit and the node's memory budget still apply.
     setDefault('heap-growing-percent', '--heap-growing-percent=300');
+    // Otherwise each 64 MiB of the log's buffers start a full collection, however large the heap is.
+    setDefault('external-memory', '--external-memory-accounted-in-global-limit');
     // The memory reducer adds up to two full collections to each ordinary one, even under load.
     setDefault('memory-reducer', '--memory-reducer-gc-count=0');
     if (availableParallelism() <= MAX_FEW_CORES) setDefault('parallel-scavenge', '--no-parallel-scavenge');
