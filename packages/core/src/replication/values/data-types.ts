@@ -124,14 +124,13 @@ const symbolKeyOf = (value: object): symbol | undefined => {
 const isDeepStrictEqual = nodeProcess()?.getBuiltinModule?.('node:util').isDeepStrictEqual;
 
 /**
- * Returns a property of any object but a plain one. The result of a regular expression's match keeps its properties. Listing keys creates a
- * string for each index, which takes twenty times as long as these checks, so the hidden properties of arrays count as marks.
+ * Returns a property of any object but a plain one. Listing keys creates a string for each index, which takes twenty times
+ * as long as these checks, so the hidden properties of arrays count as marks.
  */
 const namedKeyOf = (value: object, type: DataType): string | undefined => {
   if (Array.isArray(value)) {
-    if (Object.hasOwn(value, 'index') || (isDense(value) && Object.values(value).length === value.length)) return undefined;
-    // A sparse array keeps every key of digits, also beyond the range of indices.
-    if (!isDense(value)) return Object.keys(value).find((key) => !/^\d+$/.test(key));
+    if (!isDense(value)) return Object.keys(value).find((key) => !isKeptSparseKey(value, key));
+    if (Object.values(value).length === value.length) return undefined;
   } else if (ArrayBuffer.isView(value) && type !== 'DataView') {
     // msgpackr and cbor-x cache a view on the bytes that they decode.
     const { dataView } = value as { readonly dataView?: unknown };
@@ -141,6 +140,10 @@ const namedKeyOf = (value: object, type: DataType): string | undefined => {
   } else return Object.getOwnPropertyNames(value).find((name) => !isHiddenMethod(value, name));
   return Object.keys(value).find((key) => isNamedKey(value, key));
 };
+
+/** Returns true if the copy of a sparse array has this property. Only the result of `String.prototype.match` keeps its named ones. */
+export const isKeptSparseKey = (items: object, key: string): boolean =>
+  key === 'length' || /^\d+$/.test(key) || Object.hasOwn(items, 'index');
 
 const isNamedKey = (items: object, key: string): boolean =>
   String(Number(key) >>> 0) !== key || Number(key) >= (items as readonly unknown[]).length;

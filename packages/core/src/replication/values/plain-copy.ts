@@ -1,5 +1,5 @@
 import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './container-contents.js';
-import { problemOf, withArticle } from './data-types.js';
+import { isKeptSparseKey, problemOf, withArticle } from './data-types.js';
 import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { isObject } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
@@ -101,11 +101,8 @@ export const plainCopy = <Value>(root: Value, { unshares = false, legacy }: Copy
       stack.pop();
       if (unshares) copies.delete(frame.source);
     } else if (shape === Shape.Map && position % 2 === 0) frame.key = visit(keys?.[index], depth);
-    else if (shape !== Shape.SparseArray || isKept(frame.source, keys?.[index] as string))
+    else if (shape !== Shape.SparseArray || isKeptSparseKey(frame.source, keys?.[index] as string))
       append(frame.copy, shape, shape === Shape.Map ? frame.key : keys?.[index], visit(values[index], depth));
   }
   return { copy, lost, instance };
 };
-
-/** Returns true if the copy of an array has this property. Only the result of `String.prototype.match` keeps its named properties. */
-const isKept = (items: object, key: string): boolean => key === 'length' || /^\d+$/.test(key) || Object.hasOwn(items, 'index');
