@@ -67,6 +67,10 @@ const restartNodes: Remedy = (week, { nodes }) => forEach(nodes, (node) => week.
 
 const startAll: Remedy = (week) => forEach(week.cluster.servers, ({ id }) => startNode(week, id));
 
+/** A change waits for the nodes that the operator has asked to add, and its description says to start them. */
+const startNewcomers: Remedy = (week) =>
+  forEach(week.cluster.servers, ({ id }) => week.model.entriesOf(id).length === 0 && startNode(week, id));
+
 const returnAllData: Remedy = (week, { nodes, groups }) =>
   forEach(
     week.cluster.servers,
@@ -185,6 +189,7 @@ const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
   NO_REPLICA: [startAll, repairNetwork],
   LISTED_LEADERS_DOWN: [startNodes, repairNetwork],
   CHANGE_AWAITS_LISTED_LEADER: [startNodes],
+  MEMBERS_CHANGING: [startNewcomers],
   LOG_FULL: [startAll],
   WITNESS_FULL: [startAll, repairNetwork],
   CUT_OFF: [repairNetwork],
