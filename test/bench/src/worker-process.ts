@@ -19,13 +19,13 @@ export class WorkerProcess {
     flags: readonly string[],
   ) {
     this.#child = fork(WORKER, {
-      execArgv: [...flags, ...process.execArgv, ...NODE_FLAGS],
+      execArgv: [...process.execArgv, ...flags],
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
   }
 
-  /** Resolves when the process is ready for work. `flags` are further flags for Node, which those of this process override. */
-  static async start(assignment: Assignment, flags: readonly string[] = []): Promise<WorkerProcess> {
+  /** Resolves when the process is ready for work. `flags` are for Node, and default to the recommended ones. */
+  static async start(assignment: Assignment, flags: readonly string[] = NODE_FLAGS): Promise<WorkerProcess> {
     const worker = new WorkerProcess(assignment.role, flags);
     await worker.#ask(assignment);
     return worker;

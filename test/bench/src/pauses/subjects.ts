@@ -1,7 +1,7 @@
-import { colocated, logger, silentLogger, startNode } from '@synod/core';
-import { tcpTransport } from '@synod/transport-tcp';
+import { logger, silentLogger } from '@synod/core';
 import { oneShotClient } from '../../../../packages/redis-store/dist/cluster/redis-info-client.js';
 import { parseBallotText } from '../../../../packages/redis-store/dist/operator/parse-ballot.js';
+import { connect } from '../../../../packages/run/dist/index.js';
 import { Connection } from '../connections/connection.js';
 import { DEFAULT_ELECTION_TIMEOUT_MS, raftTermAt, startEtcd } from '../connections/etcd.js';
 import { EtcdConnection } from '../connections/etcd-connection.js';
@@ -10,13 +10,14 @@ import type { Served } from '../connections/server.js';
 import { startStore, THREE_NODES } from '../connections/store.js';
 import { fill } from '../filling.js';
 import { LibraryCluster } from '../publish/library-cluster.js';
+import { clusterVariablesOf } from '../publish/library-node.js';
 import { customers } from './customers.js';
 import { keyOf, pooled, type Write } from './open-loop.js';
 
 export interface Setting {
   readonly directory: string;
   readonly entries: number;
-  /** The number of entries for which the memory budget is sized, so that the small and the large state have the same one. */
+  /** The number of entries for which the store's memory budget is sized, so that the small and the large state have the same one. */
   readonly maxEntries: number;
   readonly bytes: number;
 }
@@ -36,13 +37,9 @@ export type Subject = (setting: Setting, measure: Measure) => Promise<void>;
 const MIB = 1024 * 1024;
 const CONNECTIONS = 64;
 const LONG_DEADLINE = { deadline: 60_000 };
-/** The data of one customer, the length of a key, and the manual's allowance for a small object. */
-const BYTES = { customer: 70, key: 10, object: 300 };
-/** A customer is a record and an array. */
-const OBJECTS_PER_CUSTOMER = 2;
+/** The length of a key, and the manual's allowance for a small object. */
+const BYTES = { key: 10, object: 300 };
 const FILL_BATCH = { customers: 1000, etcd: 128 };
-/** The flags that `docs/performance.md` advises for a large heap on few cores. */
-const LARGE_HEAP_FLAGS = ['--v8-pool-size=1', '--no-allocation-site-pretenuring', '--memory-reducer-gc-count=0', '--no-parallel-scavenge'];
 
 /** Returns the budget that `docs/performance.md` advises. */
 const budgetFor = (dataBytes: number, objects: number): number =>
@@ -50,13 +47,11 @@ const budgetFor = (dataBytes: number, objects: number): number =>
 
 const roundOf = (ballot: string | undefined): number => parseBallotText(ballot ?? '')?.round ?? 0;
 
-export const replicatedValue: Subject = ({ directory, entries, maxEntries, bytes }, measure) => {
-  const budgetBytes = budgetFor(maxEntries * BYTES.customer, maxEntries * OBJECTS_PER_CUSTOMER);
-  const setting = { application: 'customers', transport: 'tcp', directory, bytes, budgetBytes, nodeFlags: LARGE_HEAP_FLAGS } as const;
+export const replicatedValue: Subject = ({ directory, entries, bytes }, measure) => {
+  const setting = { application: 'customers', transport: 'tcp', directory, bytes, usesRunNode: true } as const;
   return LibraryCluster.use(setting, async (cluster) => {
-    const { peers } = cluster;
-    const ids = Object.keys(peers);
-    const node = await startNode({ self: 'client', cluster: colocated(ids) }, tcpTransport({ peers }), logger(silentLogger), customers);
+    const { ids, peers } = cluster;
+    const node = await connect([customers, logger(silentLogger)], { env: clusterVariablesOf(peers) });
     try {
       const client = node.of(customers);
       for (let from = 0; from < entries; from += FILL_BATCH.customers)

@@ -4,13 +4,13 @@ import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve
 import { WorkerProcess } from '../worker-process.js';
 import type { LibraryNodeOptions } from './library-node.js';
 
-export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'budgetBytes'> & {
+export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'usesRunNode'> & {
   /** The NATS server of each node, in the order of their IDs. Default: all nodes share one new server. */
   readonly natsUrls?: readonly string[];
   /** The number of nodes, up to nine. Default: 3. */
   readonly size?: number;
 };
-type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'> & { readonly nodeFlags?: readonly string[] };
+type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'>;
 
 /** Library nodes, each in its own process. */
 export class LibraryCluster {
@@ -39,7 +39,7 @@ export class LibraryCluster {
   async start(self: string, beside = self): Promise<void> {
     const natsUrl = this.options.natsUrls?.[this.ids.indexOf(beside)];
     const options = { ...this.options, self, directory: join(this.options.directory, self), ...(natsUrl && { natsUrl }) };
-    this.#nodes.set(self, await WorkerProcess.start({ role: 'library node', options }, options.nodeFlags));
+    this.#nodes.set(self, await WorkerProcess.start({ role: 'library node', options }, options.usesRunNode ? [] : undefined));
   }
 
   /** Resolves once a write has succeeded at every node. */

@@ -1,21 +1,10 @@
-import {
-  colocated,
-  group,
-  logger,
-  memoryBudget,
-  multiPaxos,
-  type Node,
-  type Part,
-  replicated,
-  silentLogger,
-  startNode,
-  state,
-} from '@synod/core';
+import { colocated, group, logger, multiPaxos, type Node, type Part, replicated, silentLogger, startNode, state } from '@synod/core';
 import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { DurableActor, durableActors } from '../../../../packages/durable-actors/dist/index.js';
 import { epaxos } from '../../../../packages/epaxos/dist/index.js';
 import { CollisionRate, fastMode, fastPaxos } from '../../../../packages/fast-paxos/dist/index.js';
+import { runNode } from '../../../../packages/run/dist/index.js';
 import { speculativePaxos } from '../../../../packages/speculative-paxos/dist/index.js';
 import { natsTransport } from '../../../../packages/transport-nats/dist/index.js';
 import { zmqTransport } from '../../../../packages/transport-zmq/dist/index.js';
@@ -111,7 +100,8 @@ export interface LibraryNodeOptions {
   readonly natsUrl?: string;
   readonly directory: string;
   readonly bytes: number;
-  readonly budgetBytes?: number;
+  /** Starts the node with `runNode` and its defaults, over TCP. */
+  readonly usesRunNode?: boolean;
 }
 
 export interface PauseCauses {
@@ -133,21 +123,33 @@ const transportOf = ({ transport, isBare, self, peers, natsUrl }: LibraryNodeOpt
   return transport === 'zmq' ? zmqTransport({ bind: peers[self]!, peers }) : tcpTransport({ listen: peers[self]!, peers });
 };
 
+/** Returns the variables with which `runNode` and `connect` find these nodes. */
+export const clusterVariablesOf = (peers: LibraryNodeOptions['peers']): Record<string, string> => ({
+  SYNOD_CLUSTER: 'bench',
+  SYNOD_PEERS: Object.entries(peers)
+    .map(([id, url]) => `${id}=${new URL(url).host}`)
+    .join(),
+});
+
 /** Starts a node of a program that uses Synod as a library, with its callers in the same process. */
 export const startLibraryNode = async (options: LibraryNodeOptions): Promise<LibraryNode> => {
-  const { self, peers, directory, bytes, budgetBytes } = options;
+  const { self, peers, directory, bytes } = options;
   const forcedCollections = countForcedCollections();
   const { part, writerAt } = APPLICATIONS[options.application]();
   const network = { delayMs: 0 };
-  const node = await startNode(
-    { self, cluster: colocated(Object.keys(peers)) },
-    transportOf(options),
-    distant(() => network.delayMs),
-    fileStorage({ directory }),
-    logger(silentLogger),
-    ...(budgetBytes === undefined ? [] : [memoryBudget(budgetBytes)]),
-    part,
-  );
+  const node = options.usesRunNode
+    ? await runNode([part, logger(silentLogger)], undefined, {
+        env: { ...clusterVariablesOf(peers), SYNOD_NODE: self, SYNOD_DATA: directory, SYNOD_OPERATOR: '127.0.0.1:0' },
+        init: true,
+      })
+    : await startNode(
+        { self, cluster: colocated(Object.keys(peers)) },
+        transportOf(options),
+        distant(() => network.delayMs),
+        fileStorage({ directory }),
+        logger(silentLogger),
+        part,
+      );
   node.failure$.subscribe((error) => {
     throw error;
   });
