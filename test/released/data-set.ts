@@ -56,6 +56,8 @@ const STORAGES: Readonly<Record<StorageKind, (packages: Packages, directory: str
 
 export interface RunOptions {
   readonly directory: string;
+  /** The cluster's name. */
+  readonly name?: string;
   readonly parts: readonly ContainerModule[];
   /** Returns a further part, which differs between the nodes. */
   readonly ownPart?: (self: NodeName) => ContainerModule;
@@ -69,7 +71,7 @@ export interface RunOptions {
 /** Runs `work` on three nodes in this process. */
 export const withNodes = async <Result>(
   packages: Packages,
-  { directory, parts, ownPart, storage = 'file', keys, crashes = false }: RunOptions,
+  { directory, name = 'released', parts, ownPart, storage = 'file', keys, crashes = false }: RunOptions,
   work: (nodes: Nodes) => Promise<Result>,
 ): Promise<Result> => {
   const { colocated, MemoryNetwork, memoryTransport, startNode } = packages.core;
@@ -77,7 +79,7 @@ export const withNodes = async <Result>(
   const start = (self: NodeName): Promise<Core.RunningNode> => {
     const plain = STORAGES[storage](packages, `${directory}/${self}`);
     return startNode(
-      { self, name: 'released', cluster: colocated(['a', 'b', 'c']) },
+      { self, name, cluster: colocated(['a', 'b', 'c']) },
       memoryTransport(network),
       keys === undefined ? plain : packages.encryption.encrypted(plain, keys),
       ...parts,

@@ -1,6 +1,7 @@
 import { actorData } from './actor-data.js';
 import { CONFIRMED_DATA } from './confirmed-data.js';
 import type { DataSet } from './data-set.js';
+import { draftedData } from './drafted-data.js';
 import { LEARNED_DATA } from './learned-data.js';
 import { namedWritesData } from './named-writes-data.js';
 import { protocolData } from './protocol-data.js';
@@ -23,4 +24,6 @@ export const DATA_SETS: Readonly<Record<string, DataSet>> = {
   switched: SWITCH_DATA,
   learned: LEARNED_DATA,
   confirmed: CONFIRMED_DATA,
+  drafted: draftedData({ isEncrypted: false }),
+  'drafted-encrypted': draftedData({ isEncrypted: true }),
 };
