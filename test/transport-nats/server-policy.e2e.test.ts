@@ -1,11 +1,11 @@
-import { connect as connectNats, nkeys } from '@nats-io/transport-node';
+import { connect as connectNats, nkeys, wsconnect } from '@nats-io/transport-node';
 import { connect } from '@synod/run';
 import { type NatsOptions, natsTransport } from '@synod/transport-nats';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { authority } from '../support/certificates.js';
 import { counters } from '../support/counters.js';
 import { tlsConfiguration } from './server-configuration.js';
-import { probe, runningNatsServer } from './support.js';
+import { freePorts, probe, runningNatsServer } from './support.js';
 
 const ONLY_SYSTEM_ACCOUNT = 'accounts { $SYS { users: [{ user: monitor, password: hidden }] } }';
 const TOKEN_REQUIRED = 'authorization { token: hidden }';
@@ -50,4 +50,18 @@ test('a supplied connection beyond loopback needs TLS, and a server that refuses
   allowPlaintext();
   await startOver(TOKEN_REQUIRED, { token: 'hidden' });
   for (const configuration of ['', ONLY_SYSTEM_ACCOUNT]) await expect(startOver(configuration)).rejects.toMatchObject(OPEN);
+});
+
+test('a supplied WebSocket connection beyond loopback needs TLS, and a server that refuses anonymous clients', async () => {
+  const startOver = async (configuration: string, login: object = {}) => {
+    const [port] = await freePorts(1);
+    await runningNatsServer(`${configuration}\nwebsocket { listen: "127.0.0.1:${port}", no_tls: true }`);
+    const connection = await wsconnect({ servers: `ws://0.0.0.0:${port}`, ...login });
+    onTestFinished(() => connection.close());
+    return start({ connection });
+  };
+  await expect(startOver(TOKEN_REQUIRED, { token: 'hidden' })).rejects.toMatchObject({ code: 'BAD_TLS' });
+  allowPlaintext();
+  await startOver(TOKEN_REQUIRED, { token: 'hidden' });
+  await expect(startOver(ONLY_SYSTEM_ACCOUNT)).rejects.toMatchObject(OPEN);
 });

@@ -44,6 +44,20 @@ export const admitsAnyone = async (server: string, options: ProbeOptions, timeou
   }
 };
 
+/** Does the same for a server's WebSocket port, which may have its own users. */
+export const admitsAnyWebSocket = async (url: string, timeoutMs: number, stop: AbortSignal): Promise<boolean> => {
+  const signal = AbortSignal.any([stop, AbortSignal.timeout(timeoutMs)]);
+  const socket = Object.assign(new WebSocket(url), { binaryType: 'arraybuffer' });
+  socket.addEventListener('open', () => socket.send(ANONYMOUS_LOGIN));
+  try {
+    for await (const [{ data }] of on(socket, 'message', { signal, close: ['close'] }))
+      if (/^PONG\r?\n/m.test(Buffer.from(data).toString())) return true;
+    return false;
+  } finally {
+    socket.close();
+  }
+};
+
 const isAdmitted = async (socket: Socket, signal: AbortSignal): Promise<boolean> => {
   socket.write(ANONYMOUS_LOGIN);
   try {

@@ -1,9 +1,8 @@
-import { TLSSocket } from 'node:tls';
 import { ConfigurationError, type NodeIdentity } from '@synod/core';
 import { checkEntrance, isLoopback, type PortAccess, portAccessOf } from '@synod/core/internal/text';
 import type { Environment } from '@synod/core/text';
-import { admitsAnyone } from './anonymous-probe.js';
-import { type NatsConnection, socketOf } from './nats-client-api.js';
+import { admitsAnyone, admitsAnyWebSocket } from './anonymous-probe.js';
+import { isEncrypted, type NatsConnection, webSocketUrlOf } from './nats-client-api.js';
 import type { CheckedOptions } from './options.js';
 import { hostAndPort } from './server-addresses.js';
 
@@ -82,16 +81,14 @@ export class ServerPolicy {
 
   /** Checks the current server of a supplied connection. Rejects with `ConfigurationError` (`NO_CREDENTIALS`, `BAD_TLS`). */
   async checkConnection(connection: NatsConnection, signal: AbortSignal): Promise<void> {
-    const [server, socket] = [connection.getServer(), socketOf(connection)];
+    const [server, url] = [connection.getServer(), webSocketUrlOf(connection)];
     if (connection.info === undefined || !this.requiresLogin(server)) return;
     this.#checkEntrance(server);
-    // A WebSocket has no such socket, and its server cannot be probed.
-    if (socket === undefined) return;
-    if (!(socket instanceof TLSSocket)) this.refusePlaintext(server);
-    // The connection is in use already, so a probe that has no answer must not end the node.
+    if (!isEncrypted(connection)) this.refusePlaintext(server);
     const probeWith = (handshakeFirst: boolean) => admitsAnyone(server, { handshakeFirst }, PROBE_TIMEOUT_MS, signal);
-    const isOpen = await probeWith(false).catch(() => probeWith(true).catch(() => false));
-    if (isOpen) this.refuseOpenServer(server);
+    const probing = url === undefined ? probeWith(false).catch(() => probeWith(true)) : admitsAnyWebSocket(url, PROBE_TIMEOUT_MS, signal);
+    // The connection is in use already, so a probe that has no answer must not end the node.
+    if (await probing.catch(() => false)) this.refuseOpenServer(server);
   }
 
   /** A supplied connection hides its credentials, but its server reports whether it asks for any. */
