@@ -78,7 +78,10 @@ test('after a replacement, a restore with the founders prints the current member
   await expect(restore(['shop.backup'], { SYNOD_NODE: 'd', SYNOD_PEERS: 'a,b,c' })).rejects.toThrow(/^SYNOD_PEERS=d,a,c$/m);
   expect(await restore(['shop.backup'], { SYNOD_PEERS: 'c,a,d' })).toBe(7);
   expect(await restore(['shop.backup'], { SYNOD_AUTO_JOIN: 'true', KUBERNETES_SERVICE_HOST: '127.0.0.1' })).toBe(7);
-  expect(await restore(['shop.backup'], { SYNOD_RESTORE_CONFIRM: 'shop-2' })).toBe(7);
+  expect(await restore(['shop.backup'], { SYNOD_RESTORE_ON_FOUNDERS: 'true' })).toBe(7);
+  // Neither confirmation implies the other.
+  await expect(restore(['a'], { SYNOD_RESTORE_ON_FOUNDERS: 'true' })).rejects.toThrow('SYNOD_RESTORE_CONFIRM is not set');
+  await expect(restore(['a'], { SYNOD_RESTORE_CONFIRM: 'shop-2' })).rejects.toThrow('SYNOD_RESTORE_ON_FOUNDERS=true');
 });
 
 test('missing initial members refuse directories, but a backup is restored with a warning', async () => {

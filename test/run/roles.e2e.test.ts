@@ -58,7 +58,7 @@ test('a cluster with a witness and a read replica is founded, joined, stopped an
   const restored = { SYNOD_CLUSTER: 'restored', SYNOD_DATA: 'restored' };
   const restore = (variables = {}) => spawn('a', { ...restored, SYNOD_RESTORE: backup, ...variables }).ending();
   expect(await restore()).toEqual([2, expect.stringMatching(/SYNOD_ROLES=\S*d=acceptor/)]);
-  expect(await restore({ SYNOD_RESTORE_CONFIRM: 'restored' })).toEqual([0, expect.stringContaining('has the data')]);
+  expect(await restore({ SYNOD_RESTORE_ON_FOUNDERS: 'true' })).toEqual([0, expect.stringContaining('has the data')]);
   await untilReady(...(await Promise.all(cluster.ids.map((id) => start(id, restored)))));
   expect(await visit()).toBe('1,2');
 });

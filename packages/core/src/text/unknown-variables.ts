@@ -12,7 +12,7 @@ export const TRANSPORT_VARIABLES = [
 /** Every variable of `runNode`. The spelling checks of nodes, clients and the store derive from this list. */
 export const NODE_VARIABLES = [
   ...['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'OPERATOR', 'ROLES', 'MAXMEMORY'],
-  ...['SEEDS', 'AUTO_JOIN', 'REFUSE_AUTO_JOIN', 'RESTORE', 'RESTORE_CONFIRM', 'RESTORE_OWN_FILES'],
+  ...['SEEDS', 'AUTO_JOIN', 'REFUSE_AUTO_JOIN', 'RESTORE', 'RESTORE_CONFIRM', 'RESTORE_ON_FOUNDERS', 'RESTORE_OWN_FILES'],
   ...['HOLD_FORMAT', 'SHOW_DATA', 'RETIRED_GROUPS', 'TIMEOUTS'],
   ...['TLS_KEY', 'TLS_CERT', 'TLS_CA', 'TLS_WILDCARD', 'INSECURE'],
   ...['SECRET', 'SECRET_ALTERNATE', 'TOKEN', 'TOKEN_ALTERNATE'].flatMap((name) => [name, `${name}_FILE`]),

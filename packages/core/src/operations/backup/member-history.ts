@@ -71,7 +71,7 @@ export const refuseFounders = (self: string, cluster: Topology, members: readonl
     placed.length > 0 ? ` Groups restart on their initial members, so ${placed.join(', ')} must run too, on any machine.` : '';
   throw new ConfigurationError(
     'NOT_CONFIRMED',
-    `the cluster's voters have changed, but the restored one would have its founders ${founders.join(', ')}${removed.length > 0 ? `, and its first start would wait for ${removed.join(', ')}` : ''}. List its members on all nodes, in "cluster" or as SYNOD_PEERS=${peers.join()}${hasRoles ? ` and SYNOD_ROLES=${roles.join()}` : ''} with their new addresses, if any, and restore on the first voter.${placedNote} To restore on the founders on purpose, set SYNOD_RESTORE_CONFIRM to the new cluster's name, or "confirmFounders". Nothing was written`,
+    `the cluster's voters have changed, but the restored one would have its founders ${founders.join(', ')}${removed.length > 0 ? `, and its first start would wait for ${removed.join(', ')}` : ''}. List its members on all nodes, in "cluster" or as SYNOD_PEERS=${peers.join()}${hasRoles ? ` and SYNOD_ROLES=${roles.join()}` : ''} with their new addresses, if any, and restore on the first voter.${placedNote} To restore on the founders on purpose, set SYNOD_RESTORE_ON_FOUNDERS=true, or "confirmFounders". Nothing was written`,
   );
 };
 
