@@ -95,8 +95,11 @@ test.each([
   'backup - --keep 1',
   'log /missing',
   'members add d --roles king',
+  'members --quorums majority',
   'sqlite import /missing',
   'actors export --from /missing',
+  'actors export --from /',
+  'actors export --from package.json',
 ])('"synod %s" exits with 2, although no node responds', async (line) => {
   expect((await runWith({ SYNOD_AT: `127.0.0.1:${(await freePorts(1))[0]}` }, ...line.split(' '))).exit).toBe(2);
 });
@@ -118,6 +121,7 @@ test('members are listed, and removed after confirmation', async () => {
   const setQuorums = (rule: string) => called('members', 'change', '--quorums', rule, '--yes', '--at', at());
   expect(await setQuorums('counts({phase1})')).toMatchObject({ exit: 2, errors: expect.stringContaining('as JSON') });
   expect(await setQuorums('counts({"phase1":1,"phase2":2})')).toMatchObject({ exit: 1, errors: expect.stringContaining('phase2 2') });
+  expect(await setQuorums('majorty')).toMatchObject({ exit: 2, errors: expect.stringContaining('it knows majority') });
   expect(await setQuorums('majority')).toMatchObject({ exit: 0, out: expect.stringContaining('done: the cluster has these quorums') });
   const removed = await called('members', 'remove', 'c', '--yes', '--at', at());
   expect([removed.exit, removed.out.split('\n').at(-2)]).toEqual([0, 'done: c can be shut down, and its data deleted']);

@@ -86,7 +86,7 @@ export const writeChecked = async (
     await syncParentDirectory(file);
     return size;
   } catch (error) {
-    await rm(tempFile, { force: true });
+    await rm(tempFile, { force: true }).catch(() => {});
     throw noBackupError(error as NodeJS.ErrnoException, file);
   }
 };

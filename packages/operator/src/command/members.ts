@@ -1,7 +1,7 @@
 import type { MemberChange } from '../membership-change-text.js';
 import { parseQuorumRule, QUORUM_RULE_SYNTAX } from '../parse-quorum-rule.js';
 import { formatList, table } from '../text/format.js';
-import { usageError } from '../view/cli-error.js';
+import { CliError, usageError } from '../view/cli-error.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { changeMembers } from './change-members.js';
 import type { Command, Invocation } from './command-interface.js';
@@ -28,21 +28,28 @@ command can be interrupted and run again: the change continues.
   words: Number.POSITIVE_INFINITY,
   run: async (call) => {
     const [change, ...nodes] = call.words;
+    const { roles, quorums } = call.values;
+    if (change === undefined && (roles ?? quorums) !== undefined)
+      throw usageError(`members: --roles and --quorums need an action, such as "synod members change"`);
     if (change === undefined) return list(call);
     if (!isChange(change))
       throw usageError(`members: unknown action ${JSON.stringify(change)}; use ${CHANGES.join(', ')}, or no action to list the members`);
-    const { roles, quorums } = call.values;
     if (quorums !== undefined && parseQuorumRule(quorums) === undefined)
       throw usageError(`members: --quorums must be ${QUORUM_RULE_SYNTAX}`);
     const unknownRole = roles?.split(',').find((role) => !ROLES.includes(role.trim()));
     if (unknownRole !== undefined) throw usageError(`members: there is no role ${JSON.stringify(unknownRole)}; use ${ROLES.join(', ')}`);
     const changesOnlyQuorums = change === 'change' && nodes.length === 0 && roles === undefined && quorums !== undefined;
-    if (changesOnlyQuorums) return changeMembers(call, { change, nodes });
+    if (changesOnlyQuorums) return changeMembers(call, { change, nodes }).catch(rethrowUnknownRule);
     if (nodes.length === 0) throw usageError(`members ${change}: specify a node, such as "synod members ${change} b"`);
     if (change === 'change' ? roles === undefined : roles !== undefined && change !== 'add')
       throw usageError(`members ${change}: --roles is ${roles === undefined ? 'required' : 'not allowed'}`);
-    return changeMembers(call, { change, nodes });
+    return changeMembers(call, { change, nodes }).catch(rethrowUnknownRule);
   },
+};
+
+/** Only a group's leader knows the rules of its protocol, and its refusals differ only in their text. */
+const rethrowUnknownRule = (error: unknown): never => {
+  throw error instanceof CliError && error.message.includes('does not know the quorums') ? usageError(error.message, error.code) : error;
 };
 
 const isChange = (word: string): word is MemberChange => (CHANGES as readonly string[]).includes(word);

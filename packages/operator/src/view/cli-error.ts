@@ -43,8 +43,13 @@ const ARGUMENT_CODES: readonly unknown[] = [
   'BAD_CHANGE',
   'BAD_OPTION',
   'BAD_REQUEST',
+  'EISDIR',
+  'ENAMETOOLONG',
   'ENOENT',
+  'ENOTDIR',
+  'NO_BACKUP',
   'NO_MEMBER',
+  'NOT_STORED',
   'UNKNOWN_DATABASE',
   'UNKNOWN_GROUP',
 ];

@@ -210,6 +210,7 @@ test('keys and histories are printed across pages', async () => {
   expect(await linesOf('history', 'Order', 'o-1', 'events', '--last', '4')).toMatchObject([4, 5, 6, 7].map((entry) => ({ entry })));
   expectSafeForTerminal((await synod(['actors', 'history', 'Order', 'o-1', 'events'])).out);
   expect([await codeOf('keys', 'Odrer'), await codeOf('history', 'Order', 'o-1', 'evnts')]).toEqual(['NOT_STORED', 'NOT_STORED']);
+  expect((await synod(['actors', 'keys', 'Odrer'])).exit).toBe(2);
 });
 
 test('an actor is deleted after a confirmation, even if the code no longer has its class', async () => {

@@ -188,7 +188,8 @@ test('one of several databases must be named', async () => {
   await writeFile(pathOf('backup'), node.backup());
   expect(await codeOf(['shell', 'SELECT 1'])).toBe('CALLED_WRONGLY');
   expect(await codeOf(['shell', 'SELECT 1', '--database', 'other'])).toBe('UNKNOWN_DATABASE');
-  expect((await synod(['export', pathOf('out'), '--from', pathOf('backup')])).errors).toContain('name one of the databases');
+  const unnamed = await synod(['export', pathOf('out'), '--from', pathOf('backup')]);
+  expect(unnamed).toMatchObject({ exit: 2, errors: expect.stringContaining('name one of the databases') });
   expect(existsSync(pathOf('out'))).toBe(false);
   expect(await synod(['export', pathOf('out'), '--from', pathOf('backup'), '--database', 'named'])).toMatchObject({ exit: 0 });
   expect(contentsOf(pathOf('out'))).toContainEqual([[1, '5']]);

@@ -100,5 +100,8 @@ const fromCluster = async (call: Invocation, write: Write): Promise<Exported> =>
 
 const fromFile = (call: Invocation, backup: string, write: Write): Promise<Exported> => {
   const stream = createReadStream(backup);
-  return consume(stream, () => write(decryptedBackup(stream, backup, call.env), backup, call.values.database));
+  return consume(stream, () => write(decryptedBackup(stream, backup, call.env), backup, call.values.database)).catch((error) => {
+    // The backup lacks the database, or has several and none was named.
+    throw error.code === 'SQLITE_MISUSE' ? usageError(error.message, error.code) : error;
+  });
 };
