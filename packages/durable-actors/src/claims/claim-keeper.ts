@@ -49,7 +49,7 @@ export class ClaimKeeper {
   #mayCommitTake(key: KeyUse): boolean {
     const { replica, store } = this.parts.context;
     // Nodes of 0.14 would execute such a commit without checking the key's reservation or budget.
-    return replica.recordsClasses && !this.parts.pipeline.hasKey(key) && isKeyFree(replica.tables, key, store.pendingOperations);
+    return replica.usesLogFormat12 && !this.parts.pipeline.hasKey(key) && isKeyFree(replica.tables, key, store.pendingOperations);
   }
 
   /** Claims the actor for the next turn. If that is synchronous, the claim also names those that follow, so that they are pipelined. */

@@ -18,7 +18,7 @@ export class ClassDeclarer {
   /** Sends the declarations that the local replica lacks, once its log format has them. The next call repeats one that has failed. */
   declare(): void {
     const { replica, store } = this.context;
-    if (!replica.recordsClasses) return;
+    if (!replica.usesLogFormat12) return;
     for (const actorClass of this.#undeclared) {
       this.#undeclared.delete(actorClass);
       const recorded = replica.tables.classes.get(actorClass.name);

@@ -1,8 +1,5 @@
 import { digestText, type FieldPath } from '@synod/core/internal';
 
-/** The first log format in which the store records classes, and states record their deleted nested fields. */
-export const CLASS_RECORDS_FORMAT = 12;
-
 /** The store's record of a class of actors. */
 export interface ClassRecord {
   readonly name: string;

@@ -11,8 +11,8 @@ import { type Codec, StorageError } from '@synod/core';
  * | 3 | ddd512bd | fired timers in bytes, callbacks and deletion of self-messages, probation of tasks, the time of a turn, the lease of a lone host |
  * | 4 | 45a7a29c | callbacks that follow the self-messages of their turn, the time of a claimed turn, idempotency keys |
  *
- * Log format 12 adds the records of classes, complete states, and keyed commits without a claim, in any version.
- * See `CLASS_RECORDS_FORMAT`.
+ * Log format 12 adds the records of classes, complete states, further types of data, and keyed commits without a claim, in any version.
+ * See `ActorStore.usesLogFormat12`.
  */
 export const STORE_VERSIONS = [1, 2, 3, 4] as const;
 export type StoreVersion = (typeof STORE_VERSIONS)[number];

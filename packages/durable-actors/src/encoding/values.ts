@@ -77,8 +77,8 @@ const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown, maxBytes
 };
 
 /** Calls `encode`, which then refuses the types that a node of 0.14 cannot decode, as long as one may share the store. */
-export const withTypesOf = <Result>({ recordsClasses }: { readonly recordsClasses: boolean }, encode: () => Result): Result =>
-  recordsClasses ? encode() : withLegacyTypes(encode);
+export const withTypesOf = <Result>({ usesLogFormat12 }: { readonly usesLogFormat12: boolean }, encode: () => Result): Result =>
+  usesLogFormat12 ? encode() : withLegacyTypes(encode);
 
 /** Returns `value` with a plain object in place of each `RefusedError`, or `value` itself if it has none. `seen` ends cycles. */
 const withPlainErrors = (value: unknown, seen: Map<unknown, unknown>, depth: number): unknown => {
