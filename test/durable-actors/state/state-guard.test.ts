@@ -149,6 +149,25 @@ describe('a symbol key fails the turn', () => {
   });
 });
 
+describe('in a turn that assigns an object, a hidden property is refused', () => {
+  const hide = (object: object): object => Object.defineProperty(object, 'id', { value: 1 });
+
+  test.each<[string, (state: { record: object; list: object[] }) => unknown]>([
+    ['on a stored record', ({ record }) => hide(record)],
+    ['on a record from a property descriptor', (state) => hide(Object.getOwnPropertyDescriptors(state).record.value as object)],
+    ['within the assigned object', ({ list }) => list.push({ inner: [hide({})] })],
+    ['that is added after the assignment', (state) => hide((state.record = { a: 1 }))],
+  ])('%s', async (_, change) => {
+    const run = await actorWith(() => ({ record: {}, list: [] as object[] }));
+    await run(({ list }) => list.push({}));
+    const turn = run((state) => {
+      state.list.push({});
+      change(state);
+    });
+    await expect(turn).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA', message: expect.stringContaining('has the property id') });
+  });
+});
+
 test('a symbol key of the initial state fails the start', async () => {
   await expect(actorWith(() => ({ record: { [Symbol('mark')]: 1 } }))).rejects.toThrow('state.record has the key Symbol(mark)');
 });

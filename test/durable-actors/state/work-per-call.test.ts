@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { encodeValue } from '../../../packages/durable-actors/src/encoding/values.js';
 import { StateGuard } from '../../../packages/durable-actors/src/state/state-guard.js';
 
 type Items = { id: number }[];
@@ -41,4 +42,21 @@ describe.each([
     const show = (list: Items): Items => new StateGuard(undefined, refuseChange).view(list);
     expect(workOf(200, prepare, show, call)).toBe(workOf(20, prepare, show, call));
   });
+});
+
+test('after a push, the encoder searches no stored item for hidden properties', () => {
+  const listingsOf = (encode: (list: object[], guard: StateGuard) => string): number => {
+    let listings = 0;
+    const ownKeys = (item: object) => {
+      listings++;
+      return Reflect.ownKeys(item);
+    };
+    const [list, guard] = [[new Proxy({ id: 0 }, { ownKeys })], new StateGuard(undefined)];
+    guard.view(list).push({ id: 1 });
+    guard.close(refuse);
+    expect(encode(list, guard)).toBe('[{"id":0},{"id":1}]');
+    return listings;
+  };
+  // The encoder measures each item, and then writes it.
+  expect(listingsOf((list, guard) => encodeValue('state', list, undefined, guard))).toBe(2 * listingsOf((list) => JSON.stringify(list)));
 });

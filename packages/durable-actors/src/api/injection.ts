@@ -1,7 +1,7 @@
 import { errorFrom } from '@synod/core';
 import type { Newable, ResolutionContext } from 'inversify';
 import { EMPTY, type ObservableInput } from 'rxjs';
-import { refuseGetters } from '../encoding/getters.js';
+import { ObjectSurvey } from '../encoding/object-survey.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { encodeValue, MAX_VALUE_BYTES } from '../encoding/values.js';
 import type { DurableActor } from './durable-actor.js';
@@ -19,7 +19,8 @@ export const createActor = (actorClass: RegisteredClass, container: Resolver): D
 const checkInstantiation = (actorClass: RegisteredClass, container: Resolver): void => {
   const instance = createActor(actorClass, container);
   encodeValue('state', actorClass.getStateField(instance), MAX_VALUE_BYTES);
-  refuseGetters(actorClass.getStateField(instance));
+  const state = actorClass.getStateField(instance);
+  new ObjectSurvey([state]).refuseGetters(state);
   const { migrations } = instance as { migrations?: unknown };
   if ((Array.isArray(migrations) || isPlainObject(migrations)) && typeof Object.values(migrations)[0] === 'function')
     throw new Error('its migrations are an instance field, and would never run. Declare them static');

@@ -4,7 +4,7 @@ import { inThisRealm, losslessData, problemOf, withLegacyTypes } from '@synod/co
 import { encodedSize } from './format.js';
 import { markPermanent } from './permanent-error.js';
 import { isPlainObject } from './plain-object.js';
-import { copyWithoutViews, sharesObjects, targetOf } from './views.js';
+import { copyWithoutViews, targetOf } from './views.js';
 
 /** A state, a result or a list of arguments. It is JSON if that preserves it, empty if undefined, or else `LOSSLESS_PREFIX` followed by base64. */
 export type EncodedValue = string;
@@ -31,10 +31,12 @@ export interface EncodingHint {
   readonly isJson: boolean;
   /** If false, the search for shared objects is skipped, and JSON copies any. */
   readonly mayShare: boolean;
+  /** If this is false too, the search for properties that JSON would lose is skipped as well. */
+  readonly mayLoseProperties: boolean;
 }
 
-export const NO_HINT: EncodingHint = { isJson: false, mayShare: true };
-export const UNSHARED: EncodingHint = { isJson: false, mayShare: false };
+export const NO_HINT: EncodingHint = { isJson: false, mayShare: true, mayLoseProperties: true };
+export const UNSHARED: EncodingHint = { isJson: false, mayShare: false, mayLoseProperties: true };
 
 /**
  * Encodes plain data, in which a `RefusedError` counts as a plain object. Throws `RefusedError`: `NOT_PLAIN_DATA` with the path, or
@@ -48,10 +50,7 @@ export const encodeValue = (
   maxWorkBytes = MAX_ENCODED_BYTES,
 ): EncodedValue => {
   if (value === undefined) return '';
-  if (
-    hint.isJson ||
-    (minJsonSize(value, 0, maxWorkBytes) <= maxWorkBytes && !(typeof value === 'object' && hint.mayShare && sharesObjects(value)))
-  )
+  if (hint.isJson || (minJsonSize(value, 0, maxWorkBytes) <= maxWorkBytes && !losesStructure(value, hint)))
     return checkSize(subject, JSON.stringify(value), maxBytes);
   try {
     return checkSize(subject, encodeLosslessly(subject, value, maxBytes, maxWorkBytes), maxBytes);
@@ -124,7 +123,7 @@ const isJsonObject = (value: unknown): value is Record<string, unknown> => {
   return prototype === Object.prototype || (prototype !== null && isPlainObject(value));
 };
 
-/** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `maxSize`. */
+/** Returns a lower bound on the size of a value as JSON, or Infinity if JSON lacks one of its types. Stops counting above `maxSize`. */
 export const minJsonSize = (value: unknown, depth: number, maxSize = MAX_ENCODED_BYTES): number => {
   if (typeof value === 'string') return 1 + value.length;
   if (value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0))) return 1;
@@ -136,11 +135,28 @@ export const minJsonSize = (value: unknown, depth: number, maxSize = MAX_ENCODED
       if (size > maxSize) return Number.POSITIVE_INFINITY;
       size += key.length + minJsonSize(value[key], depth + 1, maxSize);
     }
-  return size > maxSize || isAlteredByJson(targetOf(value) ?? value) ? Number.POSITIVE_INFINITY : size;
+  return size > maxSize ? Number.POSITIVE_INFINITY : size;
+};
+
+/** Returns true if JSON would lose a property within a value, or copy a shared object. `minJsonSize` must have accepted the value. */
+const losesStructure = (root: unknown, hint: EncodingHint): boolean => {
+  if (typeof root !== 'object' || root === null) return false;
+  const { mayShare } = hint;
+  return (mayShare || hint.mayLoseProperties) && losesStructureWithin(root, mayShare, undefined);
+};
+
+const losesStructureWithin = (value: object, mayShare: boolean, seen: Set<object> | undefined): boolean => {
+  const object = targetOf(value) ?? value;
+  if (seen?.has(object) || hasNonJsonProperty(object)) return true;
+  seen?.add(object);
+  for (const item of Array.isArray(object) ? object : Object.values(object))
+    if (typeof item === 'object' && item !== null && losesStructureWithin(item, mayShare, mayShare ? (seen ??= new Set()) : undefined))
+      return true;
+  return false;
 };
 
 /** JSON omits symbol keys and the properties of an array, such as the groups of a match, and calls even a hidden `toJSON`. */
-const isAlteredByJson = (object: object): boolean =>
+export const hasNonJsonProperty = (object: object): boolean =>
   problemOf(object) !== undefined ||
   typeof (object as { toJSON?: unknown }).toJSON === 'function' ||
   (Array.isArray(object) && Object.hasOwn(object, 'index'));

@@ -66,17 +66,6 @@ export const copyWithoutViews = <Value>(
   return { copy: visit(root, 0) as Value, isData, hasViews, isOversized: room < 0 };
 };
 
-/** Returns true if an object occurs twice in the arrays and records of `value`. With `orView`, any view counts too. */
-export const sharesObjects = (value: unknown, orView = false, seen?: Set<object>): boolean => {
-  if (typeof value !== 'object' || value === null) return false;
-  const object = targetOf(value) ?? value;
-  if ((orView && object !== value) || seen?.has(object)) return true;
-  seen?.add(object);
-  for (const item of Array.isArray(object) ? object : Object.values(object))
-    if (typeof item === 'object' && sharesObjects(item, orView, (seen ??= new Set()))) return true;
-  return false;
-};
-
 let areBuiltInsWrapped = false;
 
 /** Wraps the global `structuredClone`, which refuses proxies, and `isDeepStrictEqual`, so that they accept views. */

@@ -1,10 +1,10 @@
 import { RefusedError } from '@synod/core';
 import { type BuiltInAccess, InheritedMembers, isTemporal } from '@synod/core/internal';
-import { getterError, refuseGetters } from '../encoding/getters.js';
+import { getterError, ObjectSurvey } from '../encoding/object-survey.js';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import { type EncodingHint, minJsonSize } from '../encoding/values.js';
-import { copyWithoutViews, MAX_DEPTH, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
+import { copyWithoutViews, MAX_DEPTH, setOwn, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
 import { type BuiltIn, disableMutators, hasDisabledMutators, isBuiltIn, type RefuseChange } from './read-only-objects.js';
 
 type Data = Record<PropertyKey, unknown>;
@@ -88,8 +88,6 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     }),
   );
 
-  /** True while the method has only replaced values by primitives of JSON. A state that was loaded from JSON then still is JSON. */
-  isJson = true;
   /** True after any write through a view. Collections, dates and bytes change without one. */
   isWritten = false;
   /** What the method sees in place of each object that it has reached. An object that it has assigned maps to `undefined`. */
@@ -101,6 +99,9 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   #readBack: Set<object> | undefined;
   /** The objects and views that the method has assigned. */
   #assigned: object[] | undefined;
+  #survey: ObjectSurvey | undefined;
+  /** True while the method has changed the loaded objects only by assigning primitives of JSON, and the objects in `#assigned`. */
+  #hasOnlyAssigned = true;
   /** The copies of the read-only objects that the method has assigned, such as parts of the result of `stateOf`. */
   #copies: Map<object, object> | undefined;
   #refuseChange: RefuseChange | undefined;
@@ -115,9 +116,23 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     supportViewsInBuiltIns();
   }
 
+  /** True if a state that was loaded from JSON still is JSON. */
+  get isJson(): boolean {
+    return this.#hasOnlyAssigned && this.#assigned === undefined;
+  }
+
   /** False if the method has put no object into a second place. It reaches those of the loaded state only through views. */
   get mayShare(): boolean {
-    return sharesObjects(this.#assigned, true);
+    return this.#surveyOfAssigned?.isPlainTree === false;
+  }
+
+  get mayLoseProperties(): boolean {
+    return !this.#hasOnlyAssigned || this.mayShare;
+  }
+
+  /** Read it only once the method has ended. */
+  get #surveyOfAssigned(): ObjectSurvey | undefined {
+    return this.#assigned && (this.#survey ??= new ObjectSurvey(this.#assigned));
   }
 
   /** From now on, each change calls `refuseChange`. */
@@ -138,8 +153,8 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
 
   /** Throws `RefusedError` (`NOT_PLAIN_DATA`) if the method has put an object with a getter into `state`. */
   checkGetters(state: object): void {
-    if (this.#assigned !== undefined) refuseGetters(state, this.#assigned);
-    if (this.#builtIns !== undefined) refuseGetters(state, this.#builtIns);
+    this.#surveyOfAssigned?.refuseGetters(state);
+    if (this.#builtIns !== undefined) new ObjectSurvey(this.#builtIns).refuseGetters(state);
   }
 
   /** Returns what the method sees in place of a value of the state. */
@@ -167,11 +182,10 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     }
     this.isWritten = true;
     if (!isObject(value)) {
-      this.isJson &&= minJsonSize(value, 0) <= MAX_UNCHECKED_CHARACTERS;
+      this.#hasOnlyAssigned &&= minJsonSize(value, 0) <= MAX_UNCHECKED_CHARACTERS;
       return value;
     }
     if (this.#isReadOnly(value)) return this.adopt(this.#ownCopyOf(value));
-    this.isJson = false;
     (this.#assigned ??= []).push(value);
     if ((value as Data)[GUARD] === this) return targetOf(value);
     if (this.#views.get(value) !== undefined) return value;
@@ -202,7 +216,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     const descriptor = Reflect.getOwnPropertyDescriptor(target, key);
     if (isObject(descriptor?.value)) {
       this.isWritten = true;
-      this.isJson = false;
+      this.#hasOnlyAssigned = false;
     }
     return descriptor;
   }
@@ -214,7 +228,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     if (Array.isArray(target)) {
       if (!isArrayKey(key)) refuseArrayKey(key);
       // A new length, or an index beyond it, may leave holes.
-      this.isJson &&= Number(key) <= target.length;
+      this.#hasOnlyAssigned &&= Number(key) <= target.length;
     }
     setOwn(target, key, stored);
     return true;
@@ -223,7 +237,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   defineProperty(target: Data, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
     this.#refuseChange?.(target);
     this.isWritten = true;
-    this.isJson = false;
+    this.#hasOnlyAssigned = false;
     if (typeof key === 'symbol' && descriptor.enumerable) refuseSymbolKey(key);
     if (typeof key === 'string' && (descriptor.get ?? descriptor.set) !== undefined) throw getterError(`the state's property ${key}`);
     if (isObject(descriptor.value)) this.adopt(descriptor.value, target);
@@ -233,7 +247,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   deleteProperty(target: Data, key: PropertyKey): boolean {
     this.#refuseChange?.(target);
     this.isWritten = true;
-    this.isJson &&= !Array.isArray(target);
+    this.#hasOnlyAssigned &&= !Array.isArray(target);
     return Reflect.deleteProperty(target, key);
   }
 
