@@ -15,6 +15,9 @@ class Box extends DurableActor {
   put(text: string) {
     return (this.state.text = text);
   }
+  append(text: string) {
+    return (this.state.text += text);
+  }
   copyTo(keys: string[]) {
     for (const key of keys) this.send(Box, key).put(this.state.text);
   }
@@ -44,7 +47,7 @@ const TRANSPORTS: Readonly<Record<string, () => Promise<(self?: 'a' | 'b') => Pa
   },
 };
 
-test.each(Object.entries(TRANSPORTS))('a client calls and watches actors with values near the size limit, over %s', async (_, create) => {
+test.each(Object.entries(TRANSPORTS))('a client watches actors, and calls them with large values or a key, over %s', async (_, create) => {
   const transportOf = await create();
   const start = async (self: string, ...parts: Part[]) => {
     const node = await startNode({ self, cluster }, boxes, ...parts);
@@ -60,4 +63,7 @@ test.each(Object.entries(TRANSPORTS))('a client calls and watches actors with va
   await client('source', LONG_DEADLINE).copyTo(keys);
   const copies = await Promise.all(keys.map((key) => firstValueFrom(client.state$(key).pipe(filter((state) => state !== undefined)))));
   expect(copies).toEqual(keys.map(() => ({ text })));
+
+  const keyed = client('keyed', { ...LONG_DEADLINE, idempotencyKey: 'once' });
+  expect([await keyed.append('a'), await keyed.append('a')]).toEqual(['a', 'a']);
 });
