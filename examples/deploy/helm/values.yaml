@@ -1,5 +1,5 @@
 # The store's image from examples/deploy/Dockerfile, or that of a program that calls runNode. It needs "sh" and "synod" on its PATH.
-image: registry.example.com/synod-kv:0.14.0
+image: registry.example.com/synod-kv:0.15.0
 # Empty selects the image's own command.
 command: []
 # The ports for clients. Each gets a service named RELEASE-NAME, which listens on servicePort or else on the same port.
