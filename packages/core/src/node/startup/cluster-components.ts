@@ -40,6 +40,7 @@ export const createClusterIdentity = (
       restored: restoredGenerations(recovered),
       isClient: !isMemberOrJoining(identity),
       isFounding,
+      hasLostData: identity.lostGroups !== undefined,
       hasJoined: identity.joins === true || identity.lostGroups !== undefined,
     },
     knownVoters(identity.topology, () => peers.directory),
