@@ -52,12 +52,14 @@ export class PeerTracker {
     this.changes = new ReconfigurationCoordinator(context, effects, membershipView, this.learners, this.nodeInfo, options, peers);
   }
 
-  /** The voters that run with other data than the membership lists, if the rest are no phase-1 quorum. Otherwise undefined. */
+  /** The voters that run with other data than the membership lists, if the rest are not a quorum of both phases. Otherwise undefined. */
   get irreplaceableVoters(): readonly string[] | undefined {
     const { membership, acceptors, quorum } = this.membershipView;
     const emptied = membersWithRole(membership.newest, 'acceptor')
       .filter(({ node, data }) => (this.changes.joiningNodes.generationOf(node) ?? data) !== data)
       .map(({ node }) => node);
-    return emptied.length === 0 || quorum.isPhase1(new Set(acceptors.filter((node) => !emptied.includes(node)))) ? undefined : emptied;
+    if (emptied.length === 0) return undefined;
+    const rest = new Set(acceptors.filter((node) => !emptied.includes(node)));
+    return quorum.isPhase1(rest) && quorum.isPhase2(rest) ? undefined : emptied;
   }
 }
