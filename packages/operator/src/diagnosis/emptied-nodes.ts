@@ -9,12 +9,14 @@ export const hasGroupData = ({ lostData, formed, admitted, chosen = 0 }: Partial
 
 /**
  * Returns the empty voters of a blocked group that cannot learn the cluster's id, because the voters that have their data are no majority.
- * These refuse their frames, so the empty ones never learn that they have lost data.
+ * The nodes that have the id refuse their frames, so the empty ones never learn that they have lost data.
  */
 const votersWithoutId = (group: GroupView, nodes: readonly NodeView[]): readonly string[] => {
   const voters = nodes.filter(({ name }) => hasMember(group, name) && group.reports.get(name)?.roles.includes('acceptor'));
   const empty = voters.filter((node) => !hasClusterId(node) && group.reports.get(node.name)?.formed === false);
-  const hasSurvivor = voters.some((node) => hasClusterId(node) && hasGroupData(group.reports.get(node.name)));
+  // The only trace of the cluster may be a removed node, or one that has learned the members from it.
+  const provesHistory = (report: Partial<ClosedGroupStatus> = {}): boolean => hasGroupData(report) || (report.membersVersion ?? 0) > 0;
+  const hasSurvivor = nodes.some((node) => hasClusterId(node) && provesHistory(group.reports.get(node.name)));
   return isBlocked(group) && hasSurvivor && 2 * empty.length >= voters.length ? empty.map(({ name }) => name) : [];
 };
 
@@ -34,7 +36,7 @@ export const emptiedNodesIn = (groups: readonly GroupView[], { nodes }: ClusterV
   return [...new Set([...replaced, ...groups.flatMap((group) => votersWithoutId(group, nodes))])].sort();
 };
 
-/** Returns the emptied voters without which a group that still has a leader can neither elect another nor change its voters. */
+/** Returns the emptied voters without which a group that still has a leader lacks a quorum, and cannot change its voters. */
 export const irreplaceableVotersOf = (group: GroupView): readonly string[] => {
   const { leader = '', reports } = group;
   const voters = reports.get(leader)?.irreplaceableVoters ?? [];

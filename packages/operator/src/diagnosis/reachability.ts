@@ -207,6 +207,8 @@ export const withoutVote: Check = ({ nodes, groups }) =>
       [...group.reports].flatMap(([node, report]) => {
         // `lostElectionQuorums` reports this node, whose replacement could not complete.
         if (irreplaceableVotersOf(group).includes(node)) return [];
+        // The note would say that its data can be deleted, but a restore may need it.
+        if (report.noVoteDiagnosis?.code === 'REMOVED' && isBlocked(group)) return [];
         const { noVote, noVoteDiagnosis } = report;
         const status = nodes.find((each) => each.name === node)?.status;
         if (noVote === undefined || status?.lacksJoin || isPlacedElsewhere(report, status?.groups ?? {})) return [];
