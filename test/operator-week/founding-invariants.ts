@@ -87,8 +87,11 @@ export class FoundingInvariants {
       this.#report('second cluster', `${node} serves ${group} without earlier writes`);
     if (!isRestored && identity !== [...this.#clusterIds][0])
       this.#report('second cluster', `${node} serves an empty cluster without init`);
-    for (const other of this.cluster.initial.nodes)
-      if (storages.has(other) && (this.#volumeOf(other).clusterId ?? identity) !== identity)
+    // Founding asks only the initial nodes. It cannot know of a cluster that lives on without any of them.
+    const initial = this.cluster.initial.nodes.filter((other) => storages.has(other));
+    if (!initial.some((other) => this.#volumeOf(other).clusterId === identity)) return;
+    for (const other of initial)
+      if ((this.#volumeOf(other).clusterId ?? identity) !== identity)
         this.#report('second cluster', `${node} acknowledges a write while ${other} has data of another cluster`);
   }
 
