@@ -269,7 +269,11 @@ describe('a node that joins', () => {
     const cluster = new Growing();
     const joining = follow(cluster.configure('d', { join: ['a', 'b'] }).start$());
     cluster.run(5000);
-    expect(cluster.log).toEqual([expect.stringContaining('cannot identify the node at a'), expect.stringContaining('the node at b')]);
+    expect(cluster.log).toEqual([
+      expect.stringContaining('cannot identify the node at a'),
+      expect.stringContaining('the node at b'),
+      expect.stringContaining('no cluster yet'),
+    ]);
     expect(cluster.node('d').status()).toMatchObject({ state: 'starting', groups: {} });
     expect(() => cluster.client('d')).toThrow(/does not know its cluster yet/);
     for (const self of ['a', 'b', 'c']) follow(cluster.configure(self, {}).start$());

@@ -3,7 +3,7 @@ import type { Random } from '../../actor/random.js';
 import type { FoundingWait } from '../../api/node-status.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
-import type { ResolvedGroup } from '../../wiring/resolved-group.js';
+import { isMemberOrJoining, type ResolvedGroup } from '../../wiring/resolved-group.js';
 import { isSameTopology, topologyOf } from '../../wiring/topology.js';
 import { fetchTopology$, type JoinComponents, type JoinReply } from '../directory/fetch-initial-topology.js';
 import { type InitialTopology, resolveInitialTopology, withTopology } from '../directory/initial-topology.js';
@@ -19,7 +19,7 @@ import { dataAtFirstStart } from './stored-identity.js';
 
 interface GuardComponents extends JoinComponents {
   readonly random: Random;
-  /** Called with the reason of a wait that has no time limit, and with undefined when the wait ends. */
+  /** Called with the reason why a member waits for its cluster, and with undefined when the wait ends. */
   readonly onWait: (wait: FoundingWait | undefined) => void;
 }
 
@@ -128,10 +128,10 @@ export class FoundingGuard {
     );
   }
 
-  /** Reports the wait for `replies$`, if it has no time limit. */
+  /** Reports the wait for `replies$`, unless the node is a client. */
   #asJoiner$<T>(replies$: Observable<T>): Observable<T> {
     const { identity, scheduler, onWait } = this.components;
-    const reporting = (identity.init === undefined ? EMPTY : timer(INQUIRY_MS, scheduler)).subscribe(() => onWait(JOINER_WAIT));
+    const reporting = (isMemberOrJoining(identity) ? timer(INQUIRY_MS, scheduler) : EMPTY).subscribe(() => onWait(JOINER_WAIT));
     return replies$.pipe(finalize(() => reporting.unsubscribe()));
   }
 
