@@ -73,6 +73,7 @@ const jobsOf = ([a]: Nodes) => a.status().groups.coordination?.['synod:jobs'] ??
  */
 export const CONFIRMED_DATA: DataSet = {
   needs: ['core', 'coordination', 'encryption', 'storage-file'],
+  lastRelease: '0.14.0',
 
   async write(packages, directory) {
     for (const [i, place] of PLACES.entries()) {

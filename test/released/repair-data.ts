@@ -8,11 +8,11 @@ const KEYS = { current: 'test', keys: { test: Uint8Array.from({ length: 32 }, (_
 /** Each node runs another program while the data are written. That of node a is correct. */
 const FEES = { a: 3, b: 5, c: 7 };
 
-/** From 0.14, which added `clientToken`, a tie is acknowledged only without confirmation. */
+/** From 0.14, which added `clientToken`, a tie is acknowledged only without confirmation. In format 12, a value has none. */
 const feesOf = ({ core }: Packages, fee: number, isWriting = false) =>
   core.group(
     'fees',
-    core.multiPaxos(isWriting && 'clientToken' in core ? { confirm: false } : {}),
+    core.multiPaxos(isWriting && 'clientToken' in core ? { confirm: false, format: 11 } : {}),
     core.state({
       initial: { total: 0 },
       apply: (value, _command: 'charge') => void (value.total += fee),
