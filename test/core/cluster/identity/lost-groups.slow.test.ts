@@ -343,7 +343,7 @@ describe('at their first start, joining nodes', () => {
   test('are not asked for a second start if the cluster knows them with other data', () => {
     const cluster = serving(founded([east, west]).launch(WEST));
     cluster.unmount(WEST);
-    expect(cluster.launch(ALL).findings[0]).toMatchObject({ code: 'NO_LEADER', step: 'RETURN_DATA' });
+    expect(cluster.launch(ALL).findings[0]).toMatchObject({ code: 'GROUP_DATA_LOST', step: 'RETURN_DATA' });
   });
 
   const servingWithJoins = (): Sites => {

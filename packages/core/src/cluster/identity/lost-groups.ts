@@ -23,7 +23,7 @@ const recordField = structure<GroupRecord>({ lost: list(text, 4), added: trailin
 /**
  * Emits `initial` with the groups that the node must not found. (`RULES.md` §10)
  *
- * - Lost: outside a development setup, an empty node that its cluster knows with other data records all groups of its program.
+ * - Lost: an empty node that its cluster knows with other data records all groups of its program.
  * - Added: an initial voter that has run before records a group of which it has no data, if the cluster's members have changed.
  *
  * The record is durable before any actor writes, so after a crash the node either has it, or comes to the same conclusion again.
@@ -55,11 +55,8 @@ export const withLostGroups$ = (
   return concat(write$, result$);
 };
 
-const hasLostData = ({ identity: { self, init }, reply }: InitialTopology, recovered: Recovered): boolean =>
-  init !== undefined &&
-  reply !== undefined &&
-  dataAtFirstStart(recovered) === 'nothing' &&
-  knowsOtherData(reply, self, recovered.generation);
+const hasLostData = ({ identity: { self }, reply }: InitialTopology, recovered: Recovered): boolean =>
+  reply !== undefined && dataAtFirstStart(recovered) === 'nothing' && knowsOtherData(reply, self, recovered.generation);
 
 /** True if the node starts empty, and no reply has shown earlier data. That is no proof, so only advice may depend on it. */
 export const mayBeNew = ({ identity, reply }: InitialTopology, recovered: Recovered): boolean =>

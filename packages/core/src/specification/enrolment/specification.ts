@@ -49,7 +49,7 @@ const NO_RECORDS = freeze({});
  * Specifies cluster bootstrap: how acceptors first gain the right to vote. The other acceptors must first record the ID of a voter's data,
  * so that no node with the same name but other data can vote: it would not know its predecessor's votes. (`RULES.md` §10)
  *
- * With `recordsLosses`, an acceptor durably knows whether its data replaces lost data, as outside a development setup. Any number of disks may then be lost.
+ * With `recordsLosses`, an acceptor durably knows whether its data replaces lost data, as on a node that has asked its cluster. Any number of disks may then be lost.
  */
 export const formationSpecification = (names: readonly string[], { recordsLosses = false } = {}): Specification<State, Steps> => {
   const majority = Math.floor(names.length / 2) + 1;
