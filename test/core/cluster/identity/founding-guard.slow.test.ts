@@ -52,6 +52,17 @@ describe('a lone founder that has lost its data', () => {
     expect(cluster.crash('b').add('a', 1)).toBe(7);
   });
 
+  test.each([0, 1, 20, 60])('can be replaced after a crash %i events into its first run', (events) => {
+    const cluster = new Grown().grow().run(5000).wipe('a');
+    const node = cluster.create('a');
+    follow(node.start$());
+    while (node.status().state !== 'running') cluster.scheduler.step();
+    for (let i = 0; i < events; i++) cluster.scheduler.step();
+    cluster.crash('a').start('a');
+    cluster.run(3000).change('b', { replace: ['a'] });
+    expect(cluster.crash('b').add('a', 1)).toBe(6);
+  });
+
   test('is called every second, however long it has been down', () => {
     const cluster = new Grown().grow().wipe('a').run(610_000);
     const lookUps = vi.spyOn(cluster.memoryNetwork, 'find');
